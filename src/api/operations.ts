@@ -23,7 +23,8 @@ export function operationText(operation: Operation__Output): string {
     upgrade: 'the upgrade',
   };
   const subject = subjects[kind] ?? `${service} ${kind} on ${member}`;
-  const text = `${subject} ${outcome === 'failed' ? 'failed' : 'is'} at ${stepPhrase(operation)}`;
+  const verb = operation.reason === 'cancelled' ? 'was cancelled' : outcome === 'failed' ? 'failed' : 'is';
+  const text = `${subject} ${verb} at ${stepPhrase(operation)}`;
   const why = whyText(operation);
   return why === '' ? text : `${text}: ${why}`;
 }

@@ -5,13 +5,14 @@ import { operationText } from '../api/operations.ts';
 import { spanText } from '../api/text.ts';
 import { CliError, exitCode } from './exit.ts';
 import { untilDone } from './progress.ts';
+import { note } from './shell.ts';
 import type { Session } from './verb.ts';
 
 /** The work may take hours, so the agent or a member may be unreachable for this long meanwhile. */
 const silenceMsMax = 120_000;
 
 /** Like {@link untilDone}, but continues while an agent restarts. */
-function patiently(session: Session, timeoutMs: number, poll: () => Promise<string | undefined>) {
+export function patiently(session: Session, timeoutMs: number, poll: () => Promise<string | undefined>) {
   let heardMs = performance.now();
   return untilDone(session, timeoutMs, async () => {
     try {
@@ -35,7 +36,7 @@ export async function followOperation(
   session: Session,
   id: number,
   {
-    timeoutMs = Number.POSITIVE_INFINITY,
+    timeoutMs = session.followMs,
     live,
   }: { readonly timeoutMs?: number; readonly live?: (step: string) => Promise<string> } = {},
 ): Promise<void> {
@@ -44,7 +45,11 @@ export async function followOperation(
     if (!operation)
       throw new CliError(exitCode.notFound, `operation ${id} is no longer listed`, 'run "clusterctl events"');
     if (operation.outcome === 'failed') throw new CliError(exitCode.failed, operationText(operation));
-    if (operation.outcome === 'done') return undefined;
+    if (operation.outcome === 'done') {
+      for (const { detail } of operation.steps)
+        if (detail !== '') note(session.shell, `Operation ${id} ${detail}.`);
+      return undefined;
+    }
     const step = operation.steps.find(each => each.state !== 'done')?.name ?? '';
     return (await live?.(step)) || operationText(operation);
   });

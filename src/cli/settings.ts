@@ -2,8 +2,11 @@
 
 import { AdminError } from '../api/admin-client.ts';
 import type { ConfigChange__Output } from '../api/gen/clusteros/v1/ConfigChange.ts';
+import type { FilePlan__Output } from '../api/gen/clusteros/v1/FilePlan.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { exitCode } from './exit.ts';
+import { planLines } from './file-plan.ts';
+import { followOperation, patiently } from './follow.ts';
 import { print } from './output.ts';
 import { withProgress } from './progress.ts';
 import type { Shell } from './shell.ts';
@@ -21,6 +24,8 @@ export interface ChangeFlags {
   readonly showsResults?: boolean;
   /** The command goes on to change something else, so it must not say that nothing was changed. */
   readonly continues?: boolean;
+  /** Asks the questions that the plan for users' files raises. */
+  readonly onPlan?: (plan: FilePlan__Output) => Promise<void>;
 }
 
 /** A request that has lost against this many others gives up. */
@@ -42,7 +47,7 @@ const pendingText = ({ pending }: Pick<ConfigChange__Output, 'pending'>) =>
  */
 export async function applyChange(
   session: Session,
-  { dryRun, yes = false, expected = 'apply', showsResults, continues }: ChangeFlags,
+  { dryRun, yes = false, expected = 'apply', showsResults, continues, onPlan }: ChangeFlags,
   send: (options: { dryRun: boolean; force: boolean }, previewed?: number) => Promise<ConfigChange__Output>,
 ): Promise<number> {
   const { client, shell } = session;
@@ -63,20 +68,41 @@ export async function applyChange(
   }
   const force = plan.disruptions.length > 0;
   if (force && !yes) for (const line of ['Planned changes:', ...plan.changes]) note(shell, line);
+  for (const line of planLines(plan.plan)) note(shell, line);
+  if (!yes && plan.plan) await onPlan?.(plan.plan);
   if (force)
     await confirm(shell, plan.disruptions.map(each => `This will ${plain(each)}.`).join('\n'), expected, yes);
-  const change = await withProgress(
+  const saved = await withProgress(
     session,
     send({ dryRun: false, force }, plan.version),
     async () => pendingText(await client.getConfig()) || 'saving the changes',
   );
-  await printChange(session, change, false);
+  await printChange(session, saved, false);
+  const change = saved.operations.length === 0 ? saved : await followChange(session, saved);
   const { pending, idle } = change;
   if (idle.length > 0)
     for (const line of ['The settings have been saved, but not all can take effect.', ...idle])
       note(shell, line);
   else if (pending.length === 0 && !showsResults) note(shell, 'The changes are in effect.');
   return reportUse(shell, change) || (idle.length > 0 ? exitCode.unhealthy : exitCode.done);
+}
+
+/** Follows the operations that a change has opened. Resolves with the change as it is after them. @throws CliError */
+async function followChange(session: Session, change: ConfigChange__Output): Promise<ConfigChange__Output> {
+  for (const id of change.operations) {
+    note(
+      session.shell,
+      `Operation ${id} continues if you press Ctrl-C. To stop it, run "clusterctl operations cancel ${id}".`,
+    );
+    await followOperation(session, id);
+  }
+  let { pending } = change;
+  await patiently(session, session.timeoutMs, async () => {
+    const all = (await session.client.getConfig()).pending;
+    pending = all.filter(({ section }) => change.pending.some(each => each.section === section));
+    return pendingText({ pending }) || undefined;
+  });
+  return { ...change, pending };
 }
 
 /** Applies `edit` to the current configuration. If somebody else changes it meanwhile, starts again. */
@@ -105,7 +131,9 @@ export const isStale = (error: unknown) =>
 export function printChange(session: Session, change: ConfigChange__Output, isPlan: boolean): Promise<void> {
   const lines = [
     ...change.changes,
-    ...(isPlan ? [...change.disruptions.map(each => `this will ${each}`), ...change.idle] : []),
+    ...(isPlan
+      ? [...change.disruptions.map(each => `this will ${each}`), ...planLines(change.plan), ...change.idle]
+      : []),
   ];
   return print(session, change, lines.map(line => `${plain(line)}\n`).join(''));
 }

@@ -14,6 +14,8 @@ export interface Session extends Output {
   /** Connects to the agent on the first request. */
   readonly client: AdminClient;
   readonly timeoutMs: number;
+  /** How long to follow an operation: `--timeout`, and without it to the end. */
+  readonly followMs: number;
   /** True for an ordinary user on a member. */
   readonly isLocalUser?: boolean;
 }
@@ -127,7 +129,15 @@ export class Verb extends Command {
       try {
         const flags = this.opts<Flags>();
         const work = code(
-          { shell, format, header, timeoutMs, client, isLocalUser: isViewerAt(endpoint) },
+          {
+            shell,
+            format,
+            header,
+            timeoutMs,
+            followMs: timeout === undefined ? Number.POSITIVE_INFINITY : timeoutMs,
+            client,
+            isLocalUser: isViewerAt(endpoint),
+          },
           flags,
           ...args,
         );

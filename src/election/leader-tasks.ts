@@ -77,10 +77,13 @@ export class LeaderTasks {
     // Index the members by name to keep the loop fast even if a malicious node announces hundreds of fake newcomers.
     const admitted = this.#members.filter(({ id }) => Object.hasOwn(state.nodes, id));
     const byName = Map.groupBy(admitted, ({ name }) => name);
+    const byGivenName = Map.groupBy(admitted, ({ id }) => state.nodes[id]?.name);
     for (const newcomer of this.#newcomers(raft, state)) {
       const { id: node, name, clusterVersion, tags } = newcomer;
       if (clusterVersion < state.clusterVersion || !isApproved(state, node)) continue;
-      const former = byName.get(name)?.find(member => isSameMachine(member, newcomer));
+      // A member that was renamed may be reinstalled under either name.
+      const namesakes = [...(byName.get(name) ?? []), ...(byGivenName.get(name) ?? [])];
+      const former = namesakes.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
         // The newcomer looks like a reinstalled member, so wait until that member is declared dead and can be replaced. If the member stays
         // alive, the newcomer is a different machine that has a cloned disk or lacks a unique serial number.

@@ -1,6 +1,6 @@
 // Looks up this machine's users and groups, in local files or in a directory service.
 
-import { type Account, accountShape, isPerson } from '../model/accounts.ts';
+import { type Account, accountShape, isPerson, placeholderFor } from '../model/accounts.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { User } from '../model/users.ts';
 import { textOrEmpty } from './file-text.ts';
@@ -61,6 +61,7 @@ export async function accountsOn(host: Host, keys: readonly string[]): Promise<r
       [...people, ...(await entriesOf(host, database, keys))].map(([name, , id]) => [name, id]),
     );
     return [...all].flatMap(([name, id]) => {
+      if (name === placeholderFor(Number(id))) return [];
       const isLocal = local.some(([its]) => its === name);
       return accountShape.safeParse({ database, name, id: Number(id), isLocal }).data ?? [];
     });

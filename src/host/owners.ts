@@ -1,8 +1,10 @@
 // Finds out who owns home folders. Only a child process accesses them, because a dead file server would block an agent thread forever.
 
 import { ServiceError } from '../model/service-error.ts';
+import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
+import { isWithin, mountsFile, mountsFrom, userOf } from './mounts.ts';
 
 export interface Entry {
   readonly uid: number;
@@ -14,6 +16,8 @@ export interface Entry {
   readonly device: string;
   /** The inode and the time of creation, which tell the entry from a later one with the same name. */
   readonly identity: string;
+  /** Set if a user has mounted something on it. `uid` is then hers, and the other fields are unknown. */
+  readonly isCovered?: true;
 }
 
 /**
@@ -22,6 +26,26 @@ export interface Entry {
  */
 export async function entriesAt(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry>> {
   if (paths.length === 0) return new Map();
+  const covered = new Map<string, Entry>();
+  for (const mount of mountsFrom(await textOrEmpty(host, mountsFile))) {
+    const uid = userOf(mount);
+    if (uid === undefined) continue;
+    for (const path of paths.filter(each => isWithin(each, mount.folder)))
+      covered.set(path, {
+        uid,
+        gid: uid,
+        mode: 0o700,
+        isLink: false,
+        device: '',
+        identity: '',
+        isCovered: true,
+      });
+  }
+  const others = paths.filter(path => !covered.has(path));
+  return new Map([...covered, ...(others.length === 0 ? [] : await statOf(host, others))]);
+}
+
+async function statOf(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry>> {
   const options = { timeoutMs: homeAnswerTimeoutMs, env: { LC_ALL: 'C' } };
   const { exitCode, stdout, stderr } = await host.run(
     'stat',
@@ -48,7 +72,7 @@ export async function entriesAt(host: Host, paths: readonly string[]): Promise<R
   );
 }
 
-/** Whether `entry` may be the home of the account `uid`. Root may link a home to another place. */
-export function belongsTo({ uid: owner, isLink }: Entry, uid: number): boolean {
-  return owner === uid || (owner === 0 && isLink);
+/** Whether `entry` may be the home of the account `uid`. Root may link a home to another place. Only somebody who can write to it can cover it. */
+export function belongsTo({ uid: owner, isLink, isCovered }: Entry, uid: number): boolean {
+  return owner === uid || isCovered || (owner === 0 && isLink);
 }

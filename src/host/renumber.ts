@@ -1,6 +1,8 @@
 // Gives accounts of this machine other IDs, one at a time. The plan is on disk, so that it continues after a power cut.
+
 import { z } from 'zod';
 import { idText, type Renumbering, renumberingShape } from '../model/accounts.ts';
+import { type Place, surveyBudgetS, surveyTimeoutS } from '../model/file-plan.ts';
 import { textOf } from './file-text.ts';
 import { localEntries } from './getent.ts';
 import type { Host } from './host.ts';
@@ -30,21 +32,46 @@ export async function isInUse(host: Host, { database, name, from }: Renumbering)
   );
 }
 
+/** Counts the files that the changes of one account affect. @throws Error */
+export async function placesOf(
+  host: Host,
+  changes: readonly Renumbering[],
+  member = '',
+): Promise<readonly Place[]> {
+  // A second change of the same account starts from a spare ID, which no file has yet.
+  const first = changes.filter(
+    (each, at) => changes.findIndex(({ database }) => database === each.database) === at,
+  );
+  if (first.length === 0) return [];
+  const found = await new Task(host, 'find-owned').answer(
+    { changes: first, budgetS: surveyBudgetS },
+    surveyTimeoutS.task,
+  );
+  return found.map(({ isUsual, ...place }) => ({
+    ...place,
+    member,
+    effect: isUsual || first[0]?.also?.includes(place.path) ? 'reown' : 'keep',
+  }));
+}
+
 const attemptsMax = 3;
 
 /**
- * Starts or follows the next change. Resolves with what the plan waits for; empty once it is complete.
+ * Starts or follows the next change. Resolves with what the plan waits for, and its progress; undefined once it is complete.
  * @throws Error if a change keeps failing
  */
-export async function advancePlan(host: Host, file: string): Promise<string> {
+export async function advancePlan(
+  host: Host,
+  file: string,
+): Promise<{ text: string; progress?: string } | undefined> {
   const text = await textOf(host, file);
   const { changes, attempt } = planShape.parse(text ? JSON.parse(text) : { changes: [], attempt: 0 });
   const [next, ...rest] = changes;
-  if (!next) return '';
+  if (!next) return undefined;
   const what = `the ${idText(next)} of ${next.name}`;
-  if (await isInUse(host, next)) return `waiting for ${next.name} to log out, to change ${what}`;
+  if (await isInUse(host, next)) return { text: `waiting for ${next.name} to log out, to change ${what}` };
   const status = await new Task(host, 'renumber').ensure(JSON.stringify([next, attempt]), async () => next);
-  if (status.state === 'running') return `changing ${what}: ${status.text}`;
+  if (status.state === 'running') return { text: `changing ${what}`, progress: status.text };
   if (status.state !== 'done' && attempt >= attemptsMax)
     throw new Error(`cannot change ${what} (${status.text}): change it by hand, and delete ${file}`);
   await (status.state === 'done' ? savePlan(host, file, rest) : savePlan(host, file, changes, attempt + 1));

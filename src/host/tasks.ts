@@ -32,7 +32,7 @@ interface TaskOptions {
 }
 
 /** Keeps two requests from starting the same task. */
-const queues = new Map<string, SerialQueue>();
+const queues = new WeakMap<Host, Map<string, SerialQueue>>();
 
 /** One place for a task. Only one task with the same name runs at a time, and its status stays until the next one starts. */
 export class Task<Kind extends TaskKind> {
@@ -46,8 +46,7 @@ export class Task<Kind extends TaskKind> {
     this.#host = host;
     this.#kind = kind;
     this.#unit = `clusteros-task-${name}.service`;
-    this.#queue = queues.get(name) ?? new SerialQueue();
-    queues.set(name, this.#queue);
+    this.#queue = queues.getOrInsert(host, new Map()).getOrInsert(name, new SerialQueue());
     this.folder = `${tasksFolder}/${name}`;
   }
 
@@ -84,6 +83,14 @@ export class Task<Kind extends TaskKind> {
       const { state, text, result } = await this.status();
       if (state !== 'done') throw new Error(isInTime ? text : `no answer within ${timeoutS} s`);
       return result as OutputOf<Kind>;
+    });
+  }
+
+  /** Kills the task if it was started with this `id`. @throws ServiceError */
+  stop(id: string): Promise<void> {
+    return this.#queue.run(async () => {
+      if ((await this.id()) === id && (await isBusy(this.#host, this.#unit)))
+        await systemctl(this.#host, 'stop', this.#unit);
     });
   }
 

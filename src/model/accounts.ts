@@ -11,8 +11,14 @@ const id = z.int().min(0);
 export const accountShape = z.object({ database, name: accountName, id, isLocal: z.boolean() });
 export type Account = z.infer<typeof accountShape>;
 
-/** Gives a local user or group another ID, together with its files. */
-export const renumberingShape = z.object({ database, name: accountName, from: id, to: id });
+/** Gives a local user or group another ID, together with its files in the usual places and in the folders `also`. */
+export const renumberingShape = z.object({
+  database,
+  name: accountName,
+  from: id,
+  to: id,
+  also: z.array(z.string().startsWith('/')).readonly().optional(),
+});
 export type Renumbering = z.infer<typeof renumberingShape>;
 
 export const isPerson = (value: number): boolean => value >= 1000 && !isSystemId(value);
@@ -22,24 +28,34 @@ const firstSpareId = 10_000;
 
 export const idText = ({ database }: Pick<Account, 'database'>) => (database === 'passwd' ? 'UID' : 'GID');
 
+/** The locked account that keeps the ID of a removed user from being given out on a member. */
+export const placeholderFor = (value: number) => `clusteros-retired-${value}`;
+
+export const recordFolder = '/var/backups/clusteros-owners';
+/** Lists the files that a change has given the new ID, each followed by a NUL. */
+export const recordOf = (each: Renumbering) =>
+  `${recordFolder}/${each.name}-${idText(each).toLowerCase()}-${each.from}-${each.to}`;
+
 /** Continues "This will". */
 export const renumberingText = (each: Renumbering): string =>
-  `change the ${idText(each)} of ${each.name} from ${each.from} to ${each.to}, also on the files`;
+  `change the ${idText(each)} of ${each.name} from ${each.from} to ${each.to}, also on the files in the home and the usual places`;
 
 /**
  * Returns the changes after which each of `users` has her ID on a machine, and nobody else has it. They must be made in order.
  * `fixed` lists the accounts that are in the way but cannot be changed.
+ * @param reserved the IDs of the cluster's groups and removed users, which no account of another name may have
  */
 export function planRenumbering(
   accounts: readonly Account[],
   users: readonly { readonly name: string; readonly uid: number }[],
+  reserved: typeof users = [],
 ): { readonly changes: readonly Renumbering[]; readonly fixed: readonly Account[] } {
   const ownId = ({ name }: Account) => users.find(each => each.name === name)?.uid;
   const squats = (account: Account) =>
-    users.some(({ name, uid }) => uid === account.id && name !== account.name);
+    [...users, ...reserved].some(({ name, uid }) => uid === account.id && name !== account.name);
   const wrong = accounts.filter(each => squats(each) || (ownId(each) ?? each.id) !== each.id);
   const isFixed = (each: Account) => !each.isLocal || !isPerson(each.id);
-  const taken = new Set([...accounts.map(each => each.id), ...users.map(({ uid }) => uid)]);
+  const taken = new Set([...accounts.map(each => each.id), ...[...users, ...reserved].map(({ uid }) => uid)]);
   // A user and the group of her name keep the same number.
   const spares = new Map<string, number>();
   const spareFor = ({ name }: Account) => {

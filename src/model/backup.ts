@@ -129,6 +129,8 @@ export const restoreResult = z.object({
   /** The files and folders that were restored, and their size. */
   files: z.number(),
   bytes: z.number(),
+  /** The free space where the files go, before the restore. */
+  roomBytes: z.number(),
   /** The number of files that exist, and were left as they are. */
   kept: z.number(),
   /** The first few folders that were not restored, because something else now has their name. */

@@ -70,6 +70,8 @@ const storageMove = z.object({
   from: storage,
   stage: z.enum(['preparing', 'draining', 'copying']),
   by: z.string(),
+  /** Set if the files go back, because the move was cancelled or has failed. */
+  isReturn: z.boolean().optional(),
 });
 export type StorageMove = z.infer<typeof storageMove>;
 

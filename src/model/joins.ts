@@ -92,13 +92,9 @@ function progressOf({ steps }: Progress): number {
   return steps.findLastIndex(({ state }) => state !== 'pending');
 }
 
-/** A string that changes whenever the join needs a new log entry. Ignores numbers, because process IDs and times change with every pass. */
-function newsIn({ steps, outcome }: Progress): string {
-  return JSON.stringify([
-    outcome,
-    steps.map(({ name, state, detail }) => [name, state, detail.replace(/\d+/g, '#')]),
-  ]);
-}
+/** Changes whenever the join needs a new log entry. The latest text is in the member's report. */
+export const newsIn = ({ steps, outcome }: Progress): string =>
+  JSON.stringify([outcome, steps.map(({ name, state, cause = '' }) => [name, state, cause])]);
 
 function advancedBy(
   { steps }: OperationView,
@@ -118,7 +114,12 @@ function advancedBy(
     steps: steps.map(({ name }, i) => {
       if (i < at) return { name, state: 'done', detail: '' };
       if (i > at) return { name, state: 'pending', detail: '' };
-      return { name, state: failed ? 'failed' : 'running', detail: report.detail };
+      return {
+        name,
+        state: failed ? 'failed' : 'running',
+        detail: report.detail,
+        ...(report.reason && { cause: report.reason }),
+      };
     }),
     outcome: failed ? 'failed' : 'running',
     reason: failed ? report.reason : '',

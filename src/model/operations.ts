@@ -1,7 +1,7 @@
 // An operation is a sequence with an end. The leader records its progress in the log, so that the next leader can continue it.
 import { z } from 'zod';
 import { restoreRequest } from './backup.ts';
-import { count, text } from './state/shapes.ts';
+import { count, text, texts } from './state/shapes.ts';
 
 /** What each kind of operation is asked to do. */
 const specs = {
@@ -50,6 +50,14 @@ export const step = z.object({
   name: text,
   state: z.enum(['pending', 'running', 'done', 'failed']),
   detail: text,
+  /** The code behind `detail`, for a step that follows a member's report. A new text alone is not worth a log entry. */
+  cause: text.exactOptional(),
+  /** How long the step had waited when `detail` was recorded, under all leaders together. */
+  waitedMs: count.exactOptional(),
+  /** The IDs of the members whose answers have ended the step. */
+  answered: texts.exactOptional(),
+  /** Stays when the step is done. */
+  note: text.exactOptional(),
 });
 
 export const operationShape = z
@@ -63,6 +71,10 @@ export const operationShape = z
     node: text,
     token: count,
     steps: z.array(step).readonly(),
+    /** The IDs of the members whose answers the steps wait for. */
+    members: texts.exactOptional(),
+    /** Set when the operation is cancelled or has failed. It ends once it has put back what it has changed. */
+    stop: z.object({ reason: text, detail: text }).exactOptional(),
     outcome,
     reason: text,
     /** Start time, from the leader's wall clock. For display only. */

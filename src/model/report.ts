@@ -77,10 +77,12 @@ const status = z
     homesWanted: list(z.object({ name: safeText, uid: count })),
     /** The storage that the member has at /cluster. */
     storage: safeText,
-    /** The version of the settings for which the member could switch to the next storage. */
+    /** The version of the settings for which the member could switch to the next storage, or has switched. */
     readyVersion: count,
     /** The version of the settings for which the member has moved the files of the old storage. */
     movedVersion: count,
+    /** How often in a row the member has failed to move files. */
+    failedMoves: count,
     updates: z.object({ securityUpdates: count, needsReboot: z.boolean(), updatesUnknown: z.boolean() }),
     /** Hash of the certificate authority on a k3s server. */
     caHash: safeText,

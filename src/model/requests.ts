@@ -1,12 +1,15 @@
 // The requests that one member sends to another, for data that only one node needs, or that is too large for gossip or the log.
+
 import { z } from 'zod';
-import { accountName, accountShape } from './accounts.ts';
+import { accountName, accountShape, renumberingShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, taskStatus, versionShape } from './backup.ts';
 import { shareShape } from './division.ts';
+import { filePlanShape, placeShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
 import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadShape } from './jobs.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
+import { copiedHome, surveyShape as filesSurvey } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
 import { hoursShape, workloadShape } from './workload.ts';
 
@@ -131,6 +134,10 @@ const forUser = versioned.extend({ uid: count });
 const files = {
   /** A recent answer may come from a cache. */
   'home.usage': request(z.object({ isRecent: z.boolean() }), homeUsage),
+  /** Counts the files in the member's /cluster. */
+  'home.survey': request(z.object({ isRecent: z.boolean() }), filesSurvey),
+  /** The free bytes that the member finds in a storage, or could give to it. */
+  'home.room': request(z.object({ storage: text }), count),
   'home.checkDisk': request(z.object({ path: text }), z.object({ disk: text })),
   /** Absent if the copy with this ID is missing or half-written. */
   'home.checkCopy': request(z.object({ id: z.int() }), z.object({ writtenAtMs: z.number().optional() })),
@@ -144,11 +151,14 @@ const files = {
   'home.checkPath': request(z.object({ path: text.startsWith('/'), mark: text }), text),
   /** Fails unless the member can mount this NFS export, and write to it. */
   'home.tryMount': request(z.object({ storage: text }), none),
+  /** Whether the member has files of its own to move, or is moving any. */
   'home.hasFilesToMove': request(none, z.boolean()),
   'backup.save': request(forStep.extend({ creates: z.boolean() }), taskStatus),
   /** With `ifDue`, does nothing if the last check was good and is less than a week old. */
   'backup.check': request(forStep.extend({ ifDue: z.boolean(), readsAll: z.boolean() }), taskStatus),
   'backup.prune': request(forStep, taskStatus),
+  /** Ends the tasks of an operation that has stopped. `uid` is the user of a restore. `failure` is recorded as the result of the backup. */
+  'backup.stop': request(forStep.extend({ uid: count, failure: text.optional() }), none),
   /** The progress of the backup or check, or else a summary of the latest results. */
   'backup.status': request(versioned, taskStatus),
   /** The cluster state in a backup. */
@@ -183,7 +193,16 @@ const machine = {
       .nullable(),
   ),
   /** Copies her former home into the shared one. The member starts at the first request with this `id`. */
-  'users.copyHome': request(z.object({ name: accountName, id: text }), taskStatus),
+  'users.copyHome': request(
+    z.object({ name: accountName, id: text }),
+    taskStatus.extend({ result: copiedHome.optional() }),
+  ),
+  'users.planCopy': request(z.object({ name: accountName }), filePlanShape),
+  /** What changes on the member if this user gets her UID. It counts the files only if `counts` is set. */
+  'users.planRenumbering': request(
+    z.object({ name: accountName, uid: count, renumberIn: list(text), counts: z.boolean() }),
+    z.object({ changes: list(renumberingShape), places: list(placeShape) }),
+  ),
   'health.acceptGpus': request(none, none),
   'notify.test': request(none, none),
   /** Answers with null if the packages can be installed. */

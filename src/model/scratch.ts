@@ -26,3 +26,6 @@ export const cacheVariables = (user: string): readonly (readonly [string, string
     HF_DATASETS_CACHE: 'huggingface-datasets',
     HF_XET_CACHE: 'huggingface-xet',
   }).map(([name, folder]) => [name, `${scratchFolder}/${user}/.cache/${folder}`]);
+
+/** The part of the scratch space that SLURM offers to jobs. One user cannot have all of it. */
+export const jobScratchShare = 0.65;

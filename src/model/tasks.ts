@@ -1,7 +1,9 @@
 // The work on people's files that the agent hands to a process of its own (src/tasks), and what comes back.
+
 import { z } from 'zod';
 import { renumberingShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, versionShape } from './backup.ts';
+import { amountShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
 
 const text = z.string();
@@ -45,17 +47,50 @@ const reader = { repository, account: account.optional(), clusters: list(text) }
 /** What one account has in one folder. */
 const use = z.object({ folder: text, uid: count, bytes: count, files: count }).nullable();
 
+/** The folder `from` on `member` is to be copied into the home `to`, with the rights of `account`. */
+const formerHome = { shared, account, member: text, from: text, to: text };
+
+/** `folder` has what is not in the home itself; empty if there is none. `skipped` entries could not be copied. */
+export const copiedHome = z.object({ isFirst: z.boolean(), folder: text, skipped: count, cause: text });
+
+export const surveyShape = amountShape.extend({ tooLong: list(amountShape.extend({ path: text })) });
+
 export const tasks = {
   /** Counts the files in those of `folders` that are on the same file system as `disk`. Answers with the largest use of each kind. */
   measure: task({ disk: text, folders: list(text), firstUid: count }, z.object({ bytes: use, files: use })),
   'create-folders': task({ shared, folders: list(wantedFolder) }, z.object({ problems: list(text) })),
+  /** Counts the files in `folder`, `without` those that match a pattern. `tooLong` has those that no program can copy, by home or project. */
+  survey: task({ folder: text, without: list(text), staysOnDisk: z.boolean(), budgetS: count }, surveyShape),
+  /** The free bytes in a folder, or in a file system that is not mounted yet. */
+  room: task({ place: z.union([text, mountable]) }, count),
+  /** `isIdle`: the owner has no process that could use the folder. */
+  'clean-scratch': task(
+    {
+      folders: list(z.object({ path: text, uid: count, isIdle: z.boolean() })),
+      nowMs: count,
+      neededBytes: count,
+    },
+    z.object({ freedBytes: count }),
+  ),
+  'find-owned': task(
+    { changes: list(renumberingShape), budgetS: count },
+    list(amountShape.extend({ path: text, isUsual: z.boolean() })),
+  ),
   renumber: task(renumberingShape.shape, z.null()),
-  /** Copies the folder `from` into the home `to`, with the rights of `account`. */
-  'copy-home': task({ shared, account, from: text, to: text }, z.null()),
+  'plan-copy': task(formerHome, text),
+  'copy-home': task(formerHome, copiedHome),
   /** Proves that root can write to a file system. */
   'try-mount': task({ storage: mountable }, z.null()),
-  /** Moves all files of a folder or of another file system into the shared folders. Answers with the place that keeps the originals. */
-  move: task({ shared, source: z.union([text, mountable]) }, z.object({ conflicts: count, keptIn: text })),
+  /** Moves all files of a folder or of another file system into the shared folders. Answers with the place that keeps the originals,
+   * also of the entries that it has `skipped`. */
+  move: task(
+    { shared, source: z.union([text, mountable]) },
+    z.object({
+      conflicts: count,
+      keptIn: text,
+      skipped: list(z.object({ area: text, entries: count, cause: text })),
+    }),
+  ),
   /** Limits each folder, and all files of each person. The defaults are for those who are not listed. 0 is no limit. */
   'set-quotas': task(
     {

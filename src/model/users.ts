@@ -70,6 +70,13 @@ const user = z
       .describe(
         'Whether a member gives this UID to an account of the same name that it had before, and to its files.',
       ),
+    renumberIn: z
+      .array(
+        z.string().regex(/^[a-z0-9-]+:\/[^\p{Cc}]+$/u, 'must be a member and a folder, such as atlas:/data'),
+      )
+      .max(100)
+      .optional()
+      .describe('Where files get the new UID besides the home and the usual places, as `MEMBER:FOLDER`.'),
     quota: quota.describe(
       'Most space for the home in replicated folders, such as `100G`. Defaults to 80 % of the storage.',
     ),
@@ -252,6 +259,7 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
     sshKeys,
     name: _name,
     renumber: _renumber,
+    renumberIn: _places,
     ...limits
   }: User) => {
     const keys = sshKeys.map(each => {

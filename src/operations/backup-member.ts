@@ -3,7 +3,7 @@
 import { runnerAwayMs, runnerIn } from '../model/backup.ts';
 import { isHere } from '../model/drains.ts';
 import type { OperationView } from '../model/operations.ts';
-import { type OperationContext, StepFailure } from './operation.ts';
+import { dayMs, type OperationContext, StepFailure } from './operation.ts';
 
 /** Resolves with the member, and with the version of the settings that it must have. @throws Error while it is offline */
 export function backupMember({ view }: OperationContext) {
@@ -25,3 +25,19 @@ export function memberOf({ view }: OperationContext, { id, node }: OperationView
     );
   return { runner, step: { version: view().settings.backup?.version ?? 0, operation: id } };
 }
+
+/** Ends the tasks of an operation. @param failure becomes the result of the backup, so that the next one is not due at once */
+export async function stopTasks(
+  context: OperationContext,
+  { id, node, token }: OperationView,
+  failure?: string,
+) {
+  const view = context.view();
+  const runner = view.nodes.find(each => each.id === node);
+  if (!runner || runner.awayMs >= runnerAwayMs) return;
+  const version = view.settings.backup?.version ?? 0;
+  await context.poll(runner, 'backup.stop', { version, operation: id, uid: token, failure });
+}
+
+/** A task ends by itself after a week (src/host/tasks.ts). */
+export const taskLimitMs = 8 * dayMs;

@@ -2,10 +2,9 @@
 // after a partial backup or a failed check.
 
 import { mountReport, storageInUse } from '../model/home.ts';
-import { memberOf } from './backup-member.ts';
-import { progressOf, type Sequence } from './operation.ts';
-
-const limitMs = Number.POSITIVE_INFINITY;
+import { stepIndexOf } from '../model/operations.ts';
+import { taskLimitMs as limitMs, memberOf, stopTasks } from './backup-member.ts';
+import { hourMs, progressOf, type Sequence } from './operation.ts';
 
 export const backup: Sequence<'backup'> = {
   kind: 'backup',
@@ -13,15 +12,18 @@ export const backup: Sequence<'backup'> = {
   steps: [
     {
       name: 'install',
+      limitMs: hourMs,
       async run(context, operation) {
         const { runner } = memberOf(context, operation);
-        const packages = runner.capabilities.includes('restic') ? undefined : context.pending('packages');
+        const packages = runner.capabilities.includes('restic')
+          ? undefined
+          : context.pending('packages', runner);
         // One change of the configuration can choose both the storage and the repository.
         const storage = storageInUse(context.view());
         const isMounting =
           operation.spec.creates && storage !== 'none' && mountReport(runner)?.status?.storage !== storage;
         return (
-          packages ??
+          (packages === undefined ? undefined : `${runner.name}: ${packages || 'installing restic'}`) ??
           (isMounting ? `${runner.name}: ${mountReport(runner)?.detail ?? 'mounting /cluster'}` : undefined)
         );
       },
@@ -53,6 +55,13 @@ export const backup: Sequence<'backup'> = {
       },
     },
   ],
+  // The member records a failure of its own task itself.
+  undo: (context, { stop, ...operation }) =>
+    stopTasks(
+      context,
+      operation,
+      stop?.reason === 'cancelled' && stepIndexOf(operation) < 2 ? stop.detail : undefined,
+    ),
 };
 
 export const checkBackup: Sequence<'check-backup'> = {
@@ -70,4 +79,5 @@ export const checkBackup: Sequence<'check-backup'> = {
       },
     },
   ],
+  undo: stopTasks,
 };

@@ -4,7 +4,7 @@ import { storageReport } from '../model/home.ts';
 import { isSamePlace, isServed, memberAt, placeOn, wantedPlaces, whyNoCopy } from '../model/placement.ts';
 import { copiesOf } from '../model/state/storage.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
-import { type Sequence, StepFailure } from './operation.ts';
+import { hourMs, jobsLimitMs, type Sequence, StepFailure } from './operation.ts';
 
 function memberOf({ nodes }: ClusterView, id: string): ViewNode {
   const member = nodes.find(each => each.id === id);
@@ -18,6 +18,7 @@ export const moveDisk: Sequence<'move-disk'> = {
   steps: [
     {
       name: 'format',
+      limitMs: hourMs,
       async run({ view, ask, commit }, { node, spec }) {
         await ask(memberOf(view(), node), 'home.formatDisk', spec);
         const change = { kind: 'add-disk', place: { node, disk: spec.uuid } } as const;
@@ -26,13 +27,18 @@ export const moveDisk: Sequence<'move-disk'> = {
     },
     {
       name: 'resync',
-      limitMs: Number.POSITIVE_INFINITY,
+      limitMs: jobsLimitMs,
       async run(context, { node, spec }) {
         const view = context.view();
         const [{ volume }, member, place] = [view.storage, memberOf(view, node), placeOn(view, node)];
         // The disk is used as soon as the folders are replicated.
         if (!volume) return undefined;
         const why = whyNoCopy(view, member);
+        if (member.awayMs >= hourMs)
+          throw new StepFailure(
+            'member-offline',
+            `${member.name} is offline, and gets its copy when it returns`,
+          );
         if (why !== '') return `${member.name} ${why}`;
         if (place.disk !== spec.uuid || !wantedPlaces(view).includes(place))
           throw new StepFailure('superseded', 'the copies go to disks that were added later');
@@ -45,4 +51,8 @@ export const moveDisk: Sequence<'move-disk'> = {
       },
     },
   ],
+  whyIrreversible: ({ storage }, { spec }) =>
+    storage.disks.some(({ disk }) => disk === spec.uuid)
+      ? 'the disk is formatted, and the copy moves there by itself while jobs run. A disk that you add later takes its place'
+      : undefined,
 };

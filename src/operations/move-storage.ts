@@ -2,45 +2,56 @@
 // mount, and an operator can turn back at any point. The members do the work (controllers/homes/mount-role.ts).
 
 import { isHere, keepReason } from '../model/drains.ts';
-import { mountReport, type StorageMove, service, settingsIn, storageMembers } from '../model/home.ts';
+import { type HomeSettings, mountReport, service, settingsIn, storageMembers } from '../model/home.ts';
 import { type OperationOf, runningOperations } from '../model/operations.ts';
-import type { RoleStatus } from '../model/report.ts';
 import { isLaptop } from '../model/tags.ts';
-import type { ClusterView, Decision } from '../model/view.ts';
+import type { ClusterView, Decision, ViewNode } from '../model/view.ts';
 import {
+  hourMs,
+  jobsLimitMs,
   type OperationContext,
   opening,
   type Sequence,
   StepFailure,
-  whoHasFilesToMove,
 } from './operation.ts';
+import { presentMembers } from './roll-call.ts';
 
 type Move = OperationOf<'move-storage'>;
 
+/** With the mover's backoff, this many attempts take an hour. */
+const failedMovesMax = 8;
+/** A member may have the only copy of somebody's files, so it gets time to reboot. */
+const absenceMs = hourMs;
+
+/** Undefined if the operator has chosen another storage meanwhile. */
+function moveIn(view: ClusterView, { spec }: Move) {
+  const { move, storage } = settingsIn(view) ?? {};
+  return move?.from === spec.from && storage === spec.to ? move : undefined;
+}
+
 /** @throws StepFailure if the operator has chosen another storage meanwhile */
-function stateOf(context: OperationContext, { spec }: Move) {
+function stateOf(context: OperationContext, operation: Move) {
   const view = context.view();
-  const settings = settingsIn(view);
-  if (settings?.move?.from !== spec.from || settings.storage !== spec.to)
-    throw new StepFailure('superseded', 'the storage was changed again');
+  const move = moveIn(view, operation);
+  if (!move) throw new StepFailure('superseded', 'the storage was changed again');
   const version = view.settings[service]?.version ?? 0;
-  const { move, ...rest } = settings;
-  const save = (next: StorageMove | undefined) =>
+  const save = (next: Partial<HomeSettings>) =>
     context.commit({
       kind: 'configure',
       from: { [service]: version },
-      sections: { [service]: { ...rest, ...(next && { move: next }) } },
+      sections: { [service]: { storage: operation.spec.to, moveFiles: true, ...next } },
     });
   return { view, move, version, save };
 }
 
-/** Describes the first member that is online and does not report `isDone`; undefined if there is none. */
-function whoIsBehind({ nodes }: ClusterView, isDone: (status: RoleStatus) => boolean): string | undefined {
-  const behind = nodes.filter(isHere).find(node => !isDone(mountReport(node)?.status ?? {}));
-  return behind && `${behind.name}: ${mountReport(behind)?.detail || 'waiting for its report'}`;
-}
+const detailOf = (member: ViewNode) => mountReport(member)?.detail || 'waiting for its report';
+const hasGivenUp = (member: ViewNode) => (mountReport(member)?.status?.failedMoves ?? 0) >= failedMovesMax;
 
-const limitMs = Number.POSITIVE_INFINITY;
+/** Only a report about the present settings counts. */
+function lackingReadiness(context: OperationContext, operation: Move, member: ViewNode): string | undefined {
+  const { version } = stateOf(context, operation);
+  return mountReport(member)?.status?.readyVersion === version ? undefined : detailOf(member);
+}
 
 export const moveStorage: Sequence<'move-storage'> = {
   kind: 'move-storage',
@@ -49,68 +60,113 @@ export const moveStorage: Sequence<'move-storage'> = {
     {
       // No job has to wait for a storage that does not work.
       name: 'prepare',
-      limitMs,
+      limitMs: 2 * absenceMs,
+      answers: {
+        absenceMs,
+        ifAbsent: 'fail',
+        lacking: (context, operation, member) =>
+          stateOf(context, operation).move.stage === 'preparing'
+            ? lackingReadiness(context, operation, member)
+            : undefined,
+      },
       async run(context, operation) {
-        const { view, move, version, save } = stateOf(context, operation);
-        if (move.stage !== 'preparing') return undefined;
-        const behind = whoIsBehind(view, ({ readyVersion }) => readyVersion === version);
+        const { view, move, save } = stateOf(context, operation);
         const [member] = view.nodes.filter(isHere);
-        if (behind !== undefined || !member) return behind;
-        if (operation.spec.to.includes(':'))
+        if (move.stage !== 'preparing') return;
+        if (member && operation.spec.to.includes(':'))
           await context.poll(member, 'home.tryMount', { storage: operation.spec.to });
-        return void (await save({ ...move, stage: 'draining' }));
+        await save({ move: { ...move, stage: 'draining' } });
       },
     },
     {
       name: 'drain',
-      limitMs,
+      limitMs: jobsLimitMs,
+      answers: {
+        absenceMs,
+        ifAbsent: 'fail',
+        lacking(context, operation, member) {
+          const { view, move } = stateOf(context, operation);
+          if (move.stage === 'copying') return undefined;
+          if (!member.drain) return 'it still takes jobs';
+          const [work] =
+            context.services.find(({ name }) => name === 'slurm')?.workLeft?.(view, member) ?? [];
+          return work?.text ?? lackingReadiness(context, operation, member);
+        },
+      },
       async run(context, operation) {
-        const { view, move, version, save } = stateOf(context, operation);
-        if (move.stage === 'copying') return undefined;
-        const slurm = context.services.find(({ name }) => name === 'slurm');
-        for (const node of view.nodes.filter(isHere)) {
-          const [work] = node.drain
-            ? (slurm?.workLeft?.(view, node) ?? [])
-            : [{ text: 'it still takes jobs' }];
-          if (work) return `${node.name}: ${work.text}`;
-        }
-        const behind = whoIsBehind(view, ({ readyVersion }) => readyVersion === version);
-        return behind ?? void (await save({ ...move, stage: 'copying' }));
+        const { move, save } = stateOf(context, operation);
+        if (move.stage !== 'copying') await save({ move: { ...move, stage: 'copying' } });
       },
     },
     {
       name: 'switch',
-      limitMs,
-      run: async (context, operation) =>
-        whoIsBehind(stateOf(context, operation).view, ({ storage }) => storage === operation.spec.to),
+      limitMs: 2 * absenceMs,
+      // A member that returns later switches then, and brings its own files.
+      answers: { absenceMs, ifAbsent: 'skip', lacking: lackingReadiness },
     },
     {
       name: 'copy',
-      limitMs,
+      limitMs: jobsLimitMs,
+      answers: {
+        absenceMs,
+        ifAbsent: 'skip',
+        async lacking(context, operation, member) {
+          const lacking = lackingReadiness(context, operation, member);
+          // It keeps trying, and `status` shows that. The others must not wait for ever.
+          if (lacking !== undefined || hasGivenUp(member)) return lacking;
+          return (await context.poll(member, 'home.hasFilesToMove', null)) ? detailOf(member) : undefined;
+        },
+      },
       async run(context, operation) {
         const { view, move, version, save } = stateOf(context, operation);
-        const busy = await whoHasFilesToMove(context);
-        if (busy !== undefined || move.from === 'none') return busy;
-        const chosen = view.nodes.find(({ id }) => id === move.by);
-        if (chosen) {
-          const report = mountReport(chosen);
-          return report?.status?.movedVersion === version
+        if (move.from === 'none') return undefined;
+        const named = view.nodes.filter(({ id }) => operation.members?.includes(id));
+        const chosen = named.find(({ id }) => id === move.by);
+        if (chosen && hasGivenUp(chosen))
+          throw new StepFailure('task-failed', `${chosen.name}: ${detailOf(chosen)}`);
+        if (chosen)
+          return mountReport(chosen)?.status?.movedVersion === version
             ? undefined
-            : `${chosen.name}: ${isHere(chosen) ? report?.detail : 'it is offline'}`;
-        }
-        const member = [...storageMembers(view), ...view.nodes].find(each => isHere(each) && !isLaptop(each));
-        if (member) await save({ ...move, by: member.id });
+            : `${chosen.name}: ${detailOf(chosen)}`;
+        const candidates = [...storageMembers(view), ...named].filter(each =>
+          operation.members?.includes(each.id),
+        );
+        const member = candidates.find(each => !isLaptop(each)) ?? candidates[0];
+        if (member) await save({ move: { ...move, by: member.id } });
         return 'choosing the member that copies the files';
       },
     },
     {
       name: 'finish',
+      limitMs: hourMs,
       async run(context, operation) {
-        if (settingsIn(context.view())?.move) await stateOf(context, operation).save(undefined);
+        if (moveIn(context.view(), operation)) await stateOf(context, operation).save({});
       },
     },
   ],
+
+  whyIrreversible(view, operation) {
+    const { from, to } = operation.spec;
+    const move = moveIn(view, operation);
+    if (!move) return settingsIn(view)?.storage === to ? 'all files have moved' : undefined;
+    if (move.stage !== 'copying' || canTurnBack(move)) return undefined;
+    return `some files are in each storage. If a member is lost, remove it. To go back, run "clusterctl home set ${from}"`;
+  },
+
+  /** Before the switch, nothing has changed. After it, the files that have moved go back in an operation of their own. */
+  async undo(context, operation) {
+    if (!moveIn(context.view(), operation)) return;
+    const { move, save } = stateOf(context, operation);
+    const { from, to } = operation.spec;
+    if (move.stage !== 'copying') await save({ storage: from });
+    else if (canTurnBack(move))
+      await save({ storage: from, move: { from: to, stage: 'copying', by: '', isReturn: true } });
+    else await save({});
+  },
 };
+
+/** Files from all members would go back to only one. A return that fails too must not start another. */
+const canTurnBack = ({ from, isReturn }: NonNullable<HomeSettings['move']>) => from !== 'none' && !isReturn;
 
 /** Opens the operation for a move in the settings, and keeps new jobs away while the files are not all in one place. Pure. */
 export function decideStorageMove(view: ClusterView): Decision[] {
@@ -119,5 +175,9 @@ export function decideStorageMove(view: ClusterView): Decision[] {
   const drains = view.nodes.flatMap(node => keepReason(node, service, reason));
   if (!move || runningOperations(view, 'move-storage').length > 0) return drains;
   const { atMs: _now, ...open } = opening(moveStorage, view.self.id, { from: move.from, to: storage }, 0);
-  return [...drains, open];
+  // A move that turns back must also wait for the members of the one before it.
+  const earlier =
+    move.stage === 'copying' ? view.operations.findLast(({ kind }) => kind === 'move-storage') : undefined;
+  const members = [...new Set([...(earlier?.members ?? []), ...presentMembers(view)])].sort();
+  return [...drains, { ...open, members }];
 }

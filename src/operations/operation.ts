@@ -3,8 +3,6 @@
 import type { Services } from '../model/availability.ts';
 import type { TaskStatus } from '../model/backup.ts';
 import type { Section } from '../model/config.ts';
-import { isHere } from '../model/drains.ts';
-import { mountReport } from '../model/home.ts';
 import type { Operation, OperationKind, OperationOf, SpecOf } from '../model/operations.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../model/requests.ts';
 import type { CommandOf, OperatorCommand } from '../model/state/command.ts';
@@ -36,21 +34,41 @@ export interface OperationContext {
   restoreState(backup: string, keepsAfter?: number): Promise<readonly string[]>;
   /** Lets the users restore from the backups of a lost cluster, and of those that it was restored from. */
   inheritBackups(cluster: string, backup: string): Promise<void>;
-  /** Says who does not use a section of the configuration yet; undefined if all do. */
-  pending(section: Section): string | undefined;
+  /** Undefined if the member uses a section of the configuration. Otherwise, says what it does about that, if it has said so. */
+  pending(section: Section, member: ViewNode): string | undefined;
+}
+
+export const hourMs = 3_600_000;
+export const dayMs = 24 * hourMs;
+/** For a step that waits for jobs, or for all files. Few labs let a job run for longer. */
+export const jobsLimitMs = 14 * dayMs;
+
+/** What a step needs from each member (roll-call.ts). */
+export interface Answers<Kind extends OperationKind> {
+  /** Says what a member that is online has yet to do; undefined if nothing. */
+  lacking(
+    context: OperationContext,
+    operation: OperationOf<Kind>,
+    member: ViewNode,
+  ): Promise<string | undefined> | string | undefined;
+  /** How long the step waits for a member that is dead, and what happens then. */
+  readonly absenceMs: number;
+  readonly ifAbsent: 'fail' | 'skip';
 }
 
 export interface OperationStepOf<Kind extends OperationKind> {
   readonly name: string;
-  /** The operation fails if the step takes longer under one leader. Default: an hour. */
-  readonly limitMs?: number;
+  /** The operation fails if the step takes longer. */
+  readonly limitMs: number;
+  /** `run` is called only while all members have answered. */
+  readonly answers?: Answers<Kind>;
   /**
    * Resolves with undefined when the step is done. Otherwise, resolves with what it waits for, and is called again. A new leader repeats the
    * step that was running, so running it twice must be harmless.
-   * @param waitedMs time since this leader first ran the step
+   * @param waitedMs time since the step began
    * @throws StepFailure to end the operation. After any other error, the step is tried again with backoff
    */
-  run(
+  run?(
     context: OperationContext,
     operation: OperationOf<Kind>,
     waitedMs: number,
@@ -61,6 +79,10 @@ export interface Sequence<Kind extends OperationKind = OperationKind> {
   readonly kind: Kind;
   readonly service: string;
   readonly steps: readonly OperationStepOf<Kind>[];
+  /** Says why it is too late to cancel, and what to do instead; undefined if it is not. */
+  whyIrreversible?(view: ClusterView, operation: OperationOf<Kind>): string | undefined;
+  /** Ends the work, and puts back what was changed, after a cancel or a failure. It is repeated until it resolves, for two minutes. */
+  undo?(context: OperationContext, operation: OperationOf<Kind>): Promise<void>;
 }
 
 export class StepFailure extends Error {
@@ -98,13 +120,6 @@ export function opening<Kind extends OperationKind>(
 export function progressOf({ state, text }: Pick<TaskStatus, 'state' | 'text'>): string | undefined {
   if (state === 'running') return text;
   if (state !== 'done') throw new StepFailure('task-failed', text || 'it was interrupted');
-  return undefined;
-}
-
-/** Describes the first member that has yet to move its own files into the shared folders; undefined if there is none. */
-export async function whoHasFilesToMove({ view, poll }: OperationContext): Promise<string | undefined> {
-  for (const node of view().nodes.filter(isHere))
-    if (await poll(node, 'home.hasFilesToMove', null)) return `${node.name}: ${mountReport(node)?.detail}`;
   return undefined;
 }
 

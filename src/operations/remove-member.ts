@@ -5,7 +5,7 @@ import { type Disruption, isEvacuating, isHere } from '../model/drains.ts';
 import { type OperationOf, rebootsIn, stepOf } from '../model/operations.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import type { OperationContext, Sequence } from './operation.ts';
-import { kubernetesObstacle, StepFailure } from './operation.ts';
+import { dayMs, hourMs, jobsLimitMs, kubernetesObstacle, StepFailure } from './operation.ts';
 import { isBeingUpgraded, rebootTimeoutMs } from './reboot/reboot.ts';
 
 /** Time that the leader needs to catch up a learner and make it a voter. */
@@ -58,7 +58,7 @@ export const removeMember: Sequence<'remove'> = {
   steps: [
     {
       name: 'wait',
-      limitMs: 24 * 3_600_000,
+      limitMs: dayMs,
       run: async (context, operation) =>
         (operation.spec.leaves ? workObstacle(context, operation) : undefined) ??
         serviceObstacle(context, operation),
@@ -66,6 +66,7 @@ export const removeMember: Sequence<'remove'> = {
     {
       // The others stop listening to a removed voter at once, so it is replaced first, or they must be a majority without it.
       name: 'voters',
+      limitMs: hourMs,
       async run(context, { node, spec }, waitedMs) {
         const { view, voters, commit } = context;
         const [present, { nodes }] = [voters(), view()];
@@ -79,7 +80,6 @@ export const removeMember: Sequence<'remove'> = {
           return 'waiting for another member to become a voter';
         }
         if (present.length > 1 && (obstacle === undefined || waitedMs <= rebootTimeoutMs)) return obstacle;
-        await commit({ kind: 'override-voter', node, override: 'none' });
         if (present.length > 1)
           throw new StepFailure('needed', `${obstacle}: start it or remove it, and try again`);
         throw new StepFailure(
@@ -90,6 +90,7 @@ export const removeMember: Sequence<'remove'> = {
     },
     {
       name: 'remove',
+      limitMs: hourMs,
       async run(context, operation) {
         const [{ nodes, wallMs }, { node }] = [context.view(), operation];
         if (!nodes.some(({ id }) => id === node)) return undefined;
@@ -106,17 +107,26 @@ export const removeMember: Sequence<'remove'> = {
     {
       // This key comes first. Otherwise, the machine could join again with it, and read the other new keys.
       name: 'cluster-key',
-      limitMs: Number.POSITIVE_INFINITY,
+      limitMs: jobsLimitMs,
       async run({ replaceClusterKey }, { spec }) {
         if (spec.rotate.includes('cluster')) await replaceClusterKey();
       },
     },
     {
       name: 'service-keys',
-      limitMs: Number.POSITIVE_INFINITY,
+      limitMs: jobsLimitMs,
       async run({ replaceServiceKey }, { spec }) {
         for (const service of spec.rotate) if (service !== 'cluster') await replaceServiceKey(service);
       },
     },
   ],
+  whyIrreversible: ({ nodes }, { node, spec }) =>
+    nodes.some(({ id }) => id === node)
+      ? undefined
+      : `${spec.name} is removed, and must not keep keys that work`,
+  async undo({ view, commit }, { node, steps }) {
+    const mayBeOverridden = steps.some(({ name, state }) => name === 'voters' && state !== 'pending');
+    if (mayBeOverridden && view().nodes.some(({ id }) => id === node))
+      await commit({ kind: 'override-voter', node, override: 'none' });
+  },
 };

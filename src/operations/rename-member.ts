@@ -3,7 +3,7 @@ import { workLeft } from '../model/availability.ts';
 import { keepReason } from '../model/drains.ts';
 import { runningOperations } from '../model/operations.ts';
 import type { ClusterView, Decision } from '../model/view.ts';
-import { kubernetesObstacle, type Sequence, StepFailure } from './operation.ts';
+import { hourMs, jobsLimitMs, kubernetesObstacle, type Sequence, StepFailure } from './operation.ts';
 
 export const renameMember: Sequence<'rename'> = {
   kind: 'rename',
@@ -11,7 +11,7 @@ export const renameMember: Sequence<'rename'> = {
   steps: [
     {
       name: 'drain',
-      limitMs: Number.POSITIVE_INFINITY,
+      limitMs: jobsLimitMs,
       async run({ view, services }, { node: id }) {
         const node = view().nodes.find(each => each.id === id);
         if (!node?.drain) return 'draining the member';
@@ -20,6 +20,7 @@ export const renameMember: Sequence<'rename'> = {
     },
     {
       name: 'rename',
+      limitMs: hourMs,
       async run({ view, commit }, { node, spec: { name } }) {
         const holder = view().nodes.find(each => each.name === name);
         if (holder && holder.id !== node)
@@ -29,6 +30,7 @@ export const renameMember: Sequence<'rename'> = {
     },
     {
       name: 'register',
+      limitMs: hourMs,
       async run({ view, poll }, { node: id, spec: { name } }) {
         const { nodes, assignments } = view();
         const node = nodes.find(each => each.id === id);
@@ -40,6 +42,10 @@ export const renameMember: Sequence<'rename'> = {
       },
     },
   ],
+  whyIrreversible: ({ nodes }, { node, spec: { name } }) =>
+    nodes.some(each => each.id === node && each.name === name)
+      ? 'the member has its new name already. Rename it again afterwards'
+      : undefined,
 };
 
 /** Keeps new work away from the members that are being renamed, or are leaving. Pure. */

@@ -1,15 +1,33 @@
 // Restores the users, the settings, the files and the accounting history of a lost cluster in a new one.
 
+import { runnerAwayMs, runnerIn } from '../model/backup.ts';
+import type { Section } from '../model/config.ts';
 import { sharedFolder, storageInUse, storagePackages } from '../model/home.ts';
 import { accountingMemberIn } from '../model/slurm.ts';
-import { backupMember } from './backup-member.ts';
-import type { OperationContext, Sequence } from './operation.ts';
-import { progressOf, StepFailure } from './operation.ts';
+import { backupMember, stopTasks, taskLimitMs } from './backup-member.ts';
+import type { OperationContext, OperationStepOf, Sequence } from './operation.ts';
+import { hourMs, progressOf, StepFailure } from './operation.ts';
 
 function stateIn(context: OperationContext, backup: string): Promise<string> {
   const { runner, version } = backupMember(context);
   return context.ask(runner, 'backup.state', { version, backup });
 }
+
+const limitMs = hourMs;
+
+/** A step that ends when every member uses a section of the configuration. One that is away catches up when it returns. */
+const untilUsed = (name: string, section: Section): OperationStepOf<'restore'> => ({
+  name,
+  limitMs,
+  answers: {
+    absenceMs: runnerAwayMs,
+    ifAbsent: 'skip',
+    lacking({ pending }, _operation, member) {
+      const detail = pending(section, member);
+      return detail === '' ? 'waiting for its report' : detail;
+    },
+  },
+});
 
 export const restoreCluster: Sequence<'restore'> = {
   kind: 'restore',
@@ -17,24 +35,26 @@ export const restoreCluster: Sequence<'restore'> = {
   steps: [
     {
       name: 'storage',
-      async run({ view, addPackage, pending }, { spec }) {
+      limitMs,
+      async run({ view, addPackage }, { spec }) {
         const canStore = view().nodes.some(({ capabilities }) => capabilities.includes('home-storage'));
         if (spec.hasHomes && !canStore && storageInUse(view()) === 'none')
           for (const name of storagePackages) await addPackage(name);
-        return pending('packages');
       },
     },
+    untilUsed('install', 'packages'),
     {
       name: 'settings',
+      limitMs,
       async run(context, { spec }) {
         await context.restoreState(await stateIn(context, spec.backup));
       },
     },
-    { name: 'mount', run: async ({ pending }) => pending('home') },
+    untilUsed('mount', 'home'),
     {
       // The members create no home folder before this step has ended (controllers/homes/entries.ts).
       name: 'files',
-      limitMs: Number.POSITIVE_INFINITY,
+      limitMs: taskLimitMs,
       async run(context, { id, spec: { backup, hasHomes } }) {
         if (!hasHomes) return undefined;
         if (storageInUse(context.view()) === 'none')
@@ -48,12 +68,13 @@ export const restoreCluster: Sequence<'restore'> = {
         return progressOf(await context.poll(runner, 'backup.restore', request));
       },
     },
-    { name: 'accounts', run: async ({ pending }) => pending('users') },
-    { name: 'packages', run: async ({ pending }) => pending('packages') },
+    untilUsed('accounts', 'users'),
+    untilUsed('packages', 'packages'),
     {
       // Some settings, such as those of Kubernetes, need the packages that were just restored. The others may have been changed on purpose
       // while the files were restored.
       name: 'other-settings',
+      limitMs,
       async run(context, { id, spec }) {
         const left = await context.restoreState(await stateIn(context, spec.backup), id);
         if (left.length > 0) throw new StepFailure('not-restored', left.join('; '));
@@ -61,6 +82,7 @@ export const restoreCluster: Sequence<'restore'> = {
     },
     {
       name: 'accounting',
+      limitMs,
       async run(context, { spec: { backup } }) {
         const holder = accountingMemberIn(context.view());
         if (!holder) return undefined;
@@ -77,8 +99,11 @@ export const restoreCluster: Sequence<'restore'> = {
     {
       // This comes last, because a backup that is the cluster's own no longer restores the settings.
       name: 'old-backups',
+      limitMs,
       run: async (context, { spec }) =>
         context.inheritBackups(spec.cluster, await stateIn(context, spec.backup)),
     },
   ],
+  undo: (context, operation) =>
+    stopTasks(context, { ...operation, node: runnerIn(context.view())?.id ?? '' }),
 };

@@ -1,6 +1,6 @@
 // Restores a file or a folder for a user or an administrator. src/tasks/restore.ts does the work.
 
-import { memberOf } from './backup-member.ts';
+import { memberOf, stopTasks, taskLimitMs } from './backup-member.ts';
 import { progressOf, type Sequence } from './operation.ts';
 
 export const restoreFiles: Sequence<'restore-files'> = {
@@ -9,7 +9,7 @@ export const restoreFiles: Sequence<'restore-files'> = {
   steps: [
     {
       name: 'restore',
-      limitMs: Number.POSITIVE_INFINITY,
+      limitMs: taskLimitMs,
       async run(context, operation) {
         const { runner, step } = memberOf(context, operation);
         const request = { ...step, ...operation.spec, uid: operation.token, isNewCluster: false };
@@ -17,4 +17,5 @@ export const restoreFiles: Sequence<'restore-files'> = {
       },
     },
   ],
+  undo: stopTasks,
 };

@@ -3,6 +3,7 @@
 import type { Host } from '../host/host.ts';
 import type { Availability } from '../model/availability.ts';
 import type { Capability, Facts } from '../model/facts.ts';
+import type { FilePlan } from '../model/file-plan.ts';
 import type { ServiceReport } from '../model/report.ts';
 import type { Refused } from '../model/schema.ts';
 import type { Assignment } from '../model/state/cluster-state.ts';
@@ -80,6 +81,8 @@ export interface Validated {
   readonly changes: readonly string[];
   /** What the operator must confirm first. Each text continues "This will", such as `terminate 2 jobs`. */
   readonly disruptions?: readonly string[];
+  /** Set if the change moves users' files, or gives them another owner. */
+  readonly plan?: FilePlan;
 }
 
 /** Keeps one thing true. A controller implements only what it needs. */

@@ -1,6 +1,7 @@
 // What a controller declares about itself, and what it receives from the agent.
 
 import type { Host } from '../host/host.ts';
+import type { DescribedProblem } from '../model/problems.ts';
 import type { ServiceRecord } from '../model/state/command.ts';
 import type { StorageChange } from '../model/state/storage.ts';
 import type { ClusterView } from '../model/view.ts';
@@ -45,9 +46,6 @@ export interface Software {
 
 export type Warning = readonly [text: string, fix: string];
 
-/** One line of `clusterctl status`. */
-export type HealthResult = Readonly<Record<'name' | 'state' | 'detail' | 'fix', string>>;
-
 export interface Context {
   /** The agent's data folder. */
   readonly dataDir: string;
@@ -74,7 +72,7 @@ export interface Context {
   readonly detectSoftware: () => Promise<void>;
   /** Resolves with the ID of the leader; empty if there is none. */
   readonly leader: () => Promise<string>;
-  readonly health: () => Promise<readonly HealthResult[]>;
+  readonly problems: () => Promise<readonly DescribedProblem[]>;
   /** Resolves with the text that `clusterctl backup export` writes. */
   readonly stateBackup: () => Promise<string>;
   /** Opens the operation for a backup. Does nothing if the cluster cannot do that now. */

@@ -113,7 +113,7 @@ function conflictsOf(machine: Machine, cluster: ClusterFacts): readonly Finding[
   for (const account of renumberingFor(machine, cluster).fixed) {
     const { name, id, isLocal, database } = account;
     const [, wanted] = cluster.users.find(([its]) => its === name) ?? [];
-    const [other] = cluster.users.find(([, uid]) => uid === id) ?? [];
+    const [other] = [...cluster.users, ...(cluster.reserved ?? [])].find(([, uid]) => uid === id) ?? [];
     const command = database === 'passwd' ? 'usermod --uid' : 'groupmod --gid';
     found.push({
       why: wanted
@@ -131,5 +131,8 @@ function conflictsOf(machine: Machine, cluster: ClusterFacts): readonly Finding[
 export function renumberingFor({ accounts }: Pick<Machine, 'accounts'>, cluster: ClusterFacts | undefined) {
   // Only the user slurm matters, and not its group.
   const relevant = accounts.filter(({ database, name }) => database === 'passwd' || name !== 'slurm');
-  return planRenumbering(relevant, cluster?.users.map(([name, uid]) => ({ name, uid })) ?? []);
+  const [users = [], reserved] = [cluster?.users, cluster?.reserved].map(all =>
+    all?.map(([name, uid]) => ({ name, uid })),
+  );
+  return planRenumbering(relevant, users, reserved);
 }

@@ -1,4 +1,5 @@
 // Makes this machine the first member of a new cluster, or a member of an existing one.
+
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync } from 'node:fs';
@@ -18,11 +19,12 @@ import { textOf, textOrEmpty } from '../host/file-text.ts';
 import { entriesOf } from '../host/getent.ts';
 import { realHost } from '../host/host.ts';
 import { keepOriginal } from '../host/originals.ts';
-import { isInUse, joinPlanIn, savePlan } from '../host/renumber.ts';
+import { isInUse, joinPlanIn, placesOf, savePlan } from '../host/renumber.ts';
 import { agentUnit, systemctl } from '../host/systemd.ts';
 import { tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
 import { consentFile, hasUfw, keepUfw, rulesFor } from '../integrations/ufw/ufw.ts';
 import { isPerson, type Renumbering, renumberingText } from '../model/accounts.ts';
+import type { Place } from '../model/file-plan.ts';
 import { type Finding, findingsOf, renumberingFor } from './checks.ts';
 import { addressTowards, describeCluster, inviteFix } from './contact.ts';
 import { inspect } from './inspect.ts';
@@ -62,6 +64,7 @@ const contactAttemptsMax = 12;
 const startOver = 'to start over, run "clusterctl leave"';
 
 export class Enrolment {
+  readonly #places = new Map<string, Promise<readonly Place[]>>();
   readonly #wish: Wish;
   readonly #config: Config;
   readonly #invitation: Invitation | undefined;
@@ -142,6 +145,17 @@ export class Enrolment {
     ];
     const findings = [...findingsOf(machine, cluster, isFresh), ...found, ...software.findings];
     return { findings, software, renumbering, disruptions };
+  }
+
+  /** Counts the files of each account that gets another ID. @throws Error */
+  async filesOf({ renumbering }: Plan): Promise<ReadonlyMap<string, readonly Place[]>> {
+    const counted = new Map<string, readonly Place[]>();
+    for (const [name, changes] of Map.groupBy(renumbering, each => each.name)) {
+      const key = JSON.stringify(changes);
+      if (!this.#places.has(key)) this.#wish.say(`Counting the files of ${name}.`);
+      counted.set(name, await this.#places.getOrInsertComputed(key, () => placesOf(host, changes)));
+    }
+    return counted;
   }
 
   /** Checks the way to the cluster, and asks a member for its facts if that is possible yet. */

@@ -1,11 +1,13 @@
 // Undoes what ClusterOS has done to this machine, once the cluster does not need it any more. Every step can be repeated.
+
 import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
+import { z } from 'zod';
 import { loadConfig } from '../agent/config.ts';
 import { exitCode } from '../agent/start-error.ts';
 import { BootError } from '../boot/exit.ts';
 import { nodeSettingsFile } from '../boot/tailnet/node-settings.ts';
-import { textOrEmpty } from '../host/file-text.ts';
+import { textOf, textOrEmpty } from '../host/file-text.ts';
 import { realHost } from '../host/host.ts';
 import { commandTimeoutMs } from '../host/limits.ts';
 import { restoreOriginal } from '../host/originals.ts';
@@ -28,6 +30,23 @@ export async function isOut(): Promise<boolean> {
   const isExpelled =
     unit.includes('ActiveState=failed') && unit.includes(`ExecMainStatus=${exitCode.denied}\n`);
   return isExpelled || (await host.listFolder(values.dataDir)).length === 0;
+}
+
+/** The account of the cluster from whose session this command runs, if any. Leaving deletes it, and kills all its processes. */
+export async function doomedOperator(): Promise<string | undefined> {
+  const { values } = await loadConfig({ file: undefined, environment: {}, flags: [] });
+  const record = await textOf(host, `${dirname(values.clusterKey)}/accounts.json`);
+  const { users } = z
+    .object({ users: z.record(z.string(), z.int()).default({}) })
+    .parse(JSON.parse(record ?? '{}'));
+  // The login UID stays the same through sudo and su (audit_setloginuid(3)), but only PAM sets it.
+  const uids = [await textOrEmpty(host, '/proc/self/loginuid')];
+  for (let pid = String(process.ppid); Number(pid) > 1; ) {
+    const status = await textOrEmpty(host, `/proc/${pid}/status`);
+    uids.push(/^Uid:\s+(\d+)/m.exec(status)?.[1] ?? '');
+    pid = /^PPid:\s+(\d+)/m.exec(status)?.[1] ?? '';
+  }
+  return Object.entries(users).find(([, uid]) => uids.includes(String(uid)))?.[0];
 }
 
 function onTerminal([program = '', ...args]: readonly string[], what: string): void {

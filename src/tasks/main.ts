@@ -2,25 +2,33 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../model/service-error.ts';
 import { type InputOf, type OutputOf, type TaskKind, taskFiles, tasks } from '../model/tasks.ts';
-import { copyHome, renumber } from './accounts.ts';
 import { backUp } from './backup.ts';
 import { extract, listBackups, listVersions } from './catalogue.ts';
 import { check } from './check.ts';
+import { cleanScratch } from './clean-scratch.ts';
+import { copyHome, planCopy } from './copy-home.ts';
 import { createFolders } from './create-folders.ts';
 import { measure } from './measure.ts';
 import { move, tryMount } from './move.ts';
 import { prune } from './prune.ts';
 import { readQuotas, setQuotas } from './quotas.ts';
+import { findOwned, renumber } from './renumber.ts';
 import { forgetSecrets } from './restic.ts';
 import { restore } from './restore.ts';
-import type { Work } from './work.ts';
+import { room, survey } from './survey.ts';
+import { detachUserMounts, type Work } from './work.ts';
 
 const runners: {
   readonly [Kind in TaskKind]: (input: InputOf<Kind>, work: Work) => Promise<OutputOf<Kind>>;
 } = {
   'create-folders': createFolders,
   measure,
+  survey,
+  room,
+  'clean-scratch': cleanScratch,
+  'find-owned': findOwned,
   renumber,
+  'plan-copy': planCopy,
   'copy-home': copyHome,
   'try-mount': tryMount,
   move,
@@ -54,6 +62,7 @@ export async function runTask<Kind extends TaskKind>(kind: Kind, folder: string)
     const saved = `${folder}/${taskFiles.input}`;
     const input = tasks[kind].input.parse(JSON.parse(readFileSync(saved, 'utf8'))) as InputOf<Kind>;
     rmSync(saved);
+    detachUserMounts();
     save({ state: 'done', text: '', result: await runners[kind](input, { folder, progress }) });
   } catch (error) {
     console.error(error);

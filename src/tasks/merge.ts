@@ -163,7 +163,7 @@ function conflictsOf(folder: Folder, name: string): readonly string[] {
 
 const freeName = (folder: Folder, name: string) => conflictName(name, conflictsOf(folder, name).length + 1);
 
-function isFromSkeleton(folder: Folder, name: string): boolean {
+export function isFromSkeleton(folder: Folder, name: string): boolean {
   if (!existsSync(bytesOf(`${skeleton}/${name}`))) return false;
   using original = Folder.open(skeleton);
   return isSame(original, name, folder, name);

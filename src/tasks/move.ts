@@ -8,21 +8,26 @@ import {
   renameSync,
   rmdirSync,
   statfsSync,
+  unlinkSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname } from 'node:path';
-import { rawOf } from '../host/raw-paths.ts';
+import { bytesOf, rawOf } from '../host/raw-paths.ts';
 import { homesFolder, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import { type InputOf, type OutputOf, pendingSuffix, type Shared } from '../model/tasks.ts';
 import { ensureParents } from './create-folders.ts';
 import { Folder } from './folder.ts';
 import { Merge, Tally } from './merge.ts';
-import { discard, mountPrivately, stagingFor, stream, topOf, type Work } from './work.ts';
+import { discard, isStorageError, mountPrivately, stagingFor, stream, topOf, type Work } from './work.ts';
 
 const parents = [homesFolder, projectsFolder].map(each => basename(each));
 const volumes = basename(volumesFolder);
 const progressPollMs = 500;
+/** More files that cannot be read mean that the old storage is failing. */
+const unreadableMax = 100;
+
+type Skipped = OutputOf<'move'>['skipped'][number];
 
 export async function tryMount({ storage }: InputOf<'try-mount'>, work: Work): Promise<null> {
   const top = mountPrivately({ ...storage, options: [...storage.options, 'retry=0'] }, work);
@@ -57,19 +62,22 @@ export async function move({ shared, source }: InputOf<'move'>, work: Work): Pro
   const kept = `.moved-${new Date().toISOString().replaceAll(':', '')}`;
   const tally = new Tally();
   const areas = areasIn(from);
+  const skipped: Skipped[] = [];
   for (const [at, area] of areas.entries()) {
     const progress = (text: string) => work.progress(`folder ${at + 1} of ${areas.length}: ${text}`);
-    await moveArea(`${from}/${area}`, shared, area, tally, progress);
+    const { entries, cause } = await moveArea(`${from}/${area}`, shared, area, tally, progress);
+    if (entries > 0) skipped.push({ area, entries, cause });
     // The original must not move a second time, after its owner has gone on working. Other entries of an NFS server are not ours.
     if (![...parents, volumes].includes(area.split('/')[0] ?? '')) continue;
     refuseOverlap(from, topOf(shared));
     mkdirSync(dirname(`${from}/${kept}/${area}`), { recursive: true, mode: 0o700 });
     renameSync(`${from}/${area}`, `${from}/${kept}/${area}`);
   }
-  if (typeof source !== 'string') return { conflicts: tally.conflicts, keptIn: `${source.what}/${kept}` };
+  if (typeof source !== 'string')
+    return { conflicts: tally.conflicts, keptIn: `${source.what}/${kept}`, skipped };
   const done = source.slice(0, -pendingSuffix.length);
   renameSync(source, done);
-  return { conflicts: tally.conflicts, keptIn: done };
+  return { conflicts: tally.conflicts, keptIn: done, skipped };
 }
 
 /** One NFS export can have several names, and one can lie inside another. The move would then put the only copy aside. */
@@ -88,14 +96,14 @@ async function moveArea(
   area: string,
   tally: Tally,
   progress: (text: string) => void,
-): Promise<void> {
+): Promise<Omit<Skipped, 'area'>> {
   const top = topOf(shared);
   const staging = `${stagingFor(top, `${sharedFolder}/${area}`)}/move-${hostname()}`;
   const parent = dirname(`${sharedFolder}/${area}`);
   discard(staging);
   mkdirSync(staging, { mode: 0o700 });
   try {
-    await copy(source, staging, shared.isMount ? 0 : localReserveMib(staging), progress);
+    const skipped = await copy(source, staging, shared.isMount ? 0 : localReserveMib(staging), progress);
     ensureParents(top, `${sharedFolder}/${area}`);
     using staged = Folder.open(staging);
     using live = Folder.open(dirname(`${top}/${area}`));
@@ -105,6 +113,7 @@ async function moveArea(
       live,
       rawOf(parent),
     );
+    return skipped;
   } finally {
     discard(staging);
   }
@@ -116,12 +125,13 @@ function localReserveMib(folder: string): number {
   return Math.min(4096, (blocks * bsize) / 10 / 2 ** 20);
 }
 
+/** Leaves out the entries that only their owner is to blame for, such as one whose path is too long. @throws Error if a storage fails */
 async function copy(
   source: string,
   into: string,
   reserveMib: number,
   progress: (text: string) => void,
-): Promise<void> {
+): Promise<Omit<Skipped, 'area'>> {
   const freeMib = () => {
     const { bfree, bsize } = statfsSync(into);
     return Math.round((bfree * bsize) / 2 ** 20);
@@ -133,16 +143,40 @@ async function copy(
     progress(`copied about ${Math.max(0, before - freeMib())} MiB`);
   };
   const timer = setInterval(watch, progressPollMs);
-  let [problem, lacksAcls] = ['', false];
-  const cp = ['cp', '--archive', '--sparse=always'] as const;
-  const exitCode = await stream([...cp, '--target-directory', into, '--', source], {
-    signal: full.signal,
-    onError(line) {
-      if (/^cp: preserving permissions for .*: Operation not supported$/.test(line)) lacksAcls = true;
-      else problem ||= line.replace(/.*: /, '');
+  const skipped = { entries: 0, cause: '' };
+  let [failure, unreadable] = ['', 0];
+  const exitCode = await stream(
+    ['cp', '--archive', '--sparse=always', '--target-directory', into, '--', source],
+    {
+      signal: full.signal,
+      onError(line) {
+        const cause = line.replace(/.*: /, '');
+        // The file itself has arrived, without its ACL.
+        if (line.startsWith('cp: preserving permissions') && cause === 'Operation not supported') return;
+        if (line.startsWith('cp: error reading')) unreadable += 1;
+        else if (isStorageError(cause) || /^cp: (error|failed to (close|preserve ownership))/.test(line))
+          failure ||= cause;
+        skipped.entries += 1;
+        skipped.cause ||= cause;
+      },
     },
-  }).finally(() => clearInterval(timer));
+  ).finally(() => clearInterval(timer));
   if (full.signal.aborted) throw new Error(`the system disk has no room for ${basename(source)}`);
-  if (exitCode !== 0 && (problem !== '' || !lacksAcls || exitCode !== 1))
-    throw new Error(`cannot copy ${basename(source)}: ${problem || 'cp was killed'}`);
+  if (failure !== '' || unreadable > unreadableMax || (exitCode !== 0 && exitCode !== 1))
+    throw new Error(`cannot copy ${basename(source)}: ${failure || skipped.cause || 'cp was killed'}`);
+  if (unreadable > 0) await dropIncomplete(dirname(source), into);
+  return skipped;
+}
+
+/** cp leaves the beginning of a file that it could not read to the end. */
+async function dropIncomplete(from: string, into: string): Promise<void> {
+  await stream(['find', into, '-type', 'f', '-printf', '%P\\0'], {
+    separator: '\0',
+    encoding: 'latin1',
+    onOutput(path) {
+      const at = (top: string) => bytesOf(`${rawOf(top)}/${path}`);
+      if (lstatSync(at(from), { throwIfNoEntry: false })?.size !== lstatSync(at(into)).size)
+        unlinkSync(at(into));
+    },
+  });
 }

@@ -1,5 +1,5 @@
 // Restores files: pins one backup, lets restic write what is missing into a new folder with the owner's rights, and moves that into place.
-import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { bytesOf, rawOf } from '../host/raw-paths.ts';
 import type { RestoreResult } from '../model/backup.ts';
@@ -36,10 +36,11 @@ export async function restore(input: Input, work: Work): Promise<RestoreResult> 
   const top = topOf(input.shared);
   const pins = new Pins(top);
   // Only a repetition of the same command continues with the same backup.
-  const key = JSON.stringify([input.account?.uid ?? 0, input.path, input.to, input.overwrite, input.backup]);
+  const key = JSON.stringify([input.account?.uid ?? 0, input.path, input.to, input.overwrite]);
   const pinned = pins.get(key);
   const sinceMs = pinned?.sinceMs ?? Date.now();
-  if (!input.dryRun && !pinned) pins.set(key, { sinceMs, snapshot: '' });
+  // Until it has chosen a backup, an overwrite has changed nothing. A repetition, perhaps weeks later, must not go back that far.
+  if (!input.dryRun && !pinned && !input.overwrite) pins.set(key, { sinceMs, snapshot: '' });
   const restic = await Restic.open(input.repository, work);
   const chosen = await choose(restic, input, pinned);
   if (typeof chosen === 'string') {
@@ -52,7 +53,8 @@ export async function restore(input: Input, work: Work): Promise<RestoreResult> 
   const result = {
     backup,
     atMs,
-    isResumed: pinned !== undefined,
+    isResumed: pinned !== undefined && input.backup === '',
+    roomBytes: roomFor(top, input),
     files: 0,
     bytes: 0,
     kept: 0,
@@ -67,6 +69,15 @@ export async function restore(input: Input, work: Work): Promise<RestoreResult> 
     );
   if (!input.dryRun) pins.delete(key);
   return result;
+}
+
+/** A quota shows in the free space of the home or the project. */
+function roomFor(top: string, { path, to }: Input): number {
+  const area = [top, ...namesIn((to || path).slice(sharedFolder.length)).slice(0, 2)].join('/');
+  const { bavail, bsize } = statfsSync(
+    lstatSync(area, { throwIfNoEntry: false })?.isDirectory() ? area : top,
+  );
+  return bavail * bsize;
 }
 
 /**

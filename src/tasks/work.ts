@@ -1,8 +1,10 @@
 // What all tasks share: their folder, the programs that they run, and their view of the shared folders.
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { mountsFile, mountsFrom, userOf } from '../host/mounts.ts';
 import { sharedFolder, stagingFolder } from '../model/home.ts';
 import type { Mountable, Shared } from '../model/tasks.ts';
 
@@ -33,6 +35,7 @@ export interface StreamOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly timeoutMs?: number;
+  readonly input?: Uint8Array;
   /** Kills the program. */
   readonly signal?: AbortSignal;
   /** What ends a record of the output. Default: a line break. */
@@ -51,8 +54,9 @@ export async function stream([program, ...args]: Command, options: StreamOptions
     env: { ...baseEnvironment, ...env },
     timeout: timeoutMs,
     killSignal: 'SIGKILL',
-    stdio: ['ignore', 'pipe', 'pipe'],
   });
+  // A program that ends early closes the pipe, and its exit code says why.
+  child.stdin.on('error', () => {}).end(options.input);
   const read = async (chunks: AsyncIterable<string>, end: string, use = (_record: string) => {}) => {
     let rest = '';
     for await (const chunk of chunks) {
@@ -78,11 +82,30 @@ export async function stream([program, ...args]: Command, options: StreamOptions
   return child.exitCode ?? -1;
 }
 
-const isMounted = (folder: string) =>
-  readFileSync('/proc/self/mounts', 'utf8')
-    .split('\n')
-    .map(line => line.split(' '))
-    .some(([, place]) => place === folder);
+export const presentMounts = () => mountsFrom(readFileSync(mountsFile, 'utf8'));
+const isMounted = (folder: string) => presentMounts().some(each => each.folder === folder);
+
+/** Whether this task has a mount namespace of its own. Without systemd, it has that of the agent. */
+export const hasOwnMounts = () =>
+  readlinkSync('/proc/self/ns/mnt') !== readlinkSync(`/proc/${process.ppid}/ns/mnt`);
+
+/** Hides from this task what users have mounted with FUSE. Root cannot enter it, and it would cover their files. */
+export function detachUserMounts(): void {
+  const theirs = presentMounts().filter(each => userOf(each) !== undefined);
+  if (theirs.length === 0 || !hasOwnMounts()) return;
+  // One that cannot be detached stays an unreadable entry.
+  for (const { folder } of theirs.toReversed())
+    spawnSync('umount', ['--lazy', '--internal-only', '--no-canonicalize', folder], {
+      timeout: 5000,
+      killSignal: 'SIGKILL',
+    });
+}
+
+/** Whether the message of a program is about the whole storage, and not about one entry. */
+export const isStorageError = (cause: string) =>
+  /^(No space left|Disk quota|Read-only file|Input\/output|Stale file|Remote I\/O|Connection|Cannot allocate|memory exh)/.test(
+    cause,
+  );
 
 /** Returns the top of the shared folders. @throws Error if the local disk shows through */
 export function topOf({ folder, isMount }: Shared): string {

@@ -1,7 +1,10 @@
 // Simulated machines that run the real upgrade, reboot and removal, and the real rules for the shared folders. Checks each stop of a machine
 // against what is really running, not against what the leader believes.
+
 import assert from 'node:assert/strict';
+import { status } from '@grpc/grpc-js';
 import type { Agent } from '../../src/agent/agent.ts';
+import { operationContextOf } from '../../src/agent/handlers/operations.ts';
 import { runOperations } from '../../src/agent/leader/operation-runner.ts';
 import { noCaller } from '../../src/agent/request/caller.ts';
 import type { AdminContext } from '../../src/agent/request/handler.ts';
@@ -13,6 +16,7 @@ import {
   homeDisruptions,
   homeWork,
   memberAt,
+  placeOn,
   removalDisruption,
   wantsHandover,
 } from '../../src/model/placement.ts';
@@ -23,13 +27,25 @@ import { rebootController } from '../../src/operations/reboot/member.ts';
 import { upgradeController } from '../../src/operations/upgrade/upgrade.ts';
 import type { Controller } from '../../src/reconcile/controller.ts';
 import { readyReport } from '../../src/reconcile/reconciler.ts';
-import { FleetHost } from './fleet-host.ts';
+import { FleetHost, type Happenings } from './fleet-host.ts';
 import type { Machine } from './machine.ts';
 import { World } from './world.ts';
 
+const silence = Object.assign(new Error('it does not answer'), { code: status.UNAVAILABLE });
 const dataDir = '/var/lib/clusteros';
 /** The cluster cannot know of a more recent fault. */
 export const detectionMs = 15_000;
+
+/** What a larger world adds to each machine. */
+interface Additions {
+  host(happenings: Happenings): FleetHost;
+  controllers(machine: Machine, usual: readonly Controller[]): readonly Controller[];
+}
+
+const nothing: Additions = {
+  host: happenings => new FleetHost(happenings),
+  controllers: (_machine, usual) => usual,
+};
 
 export class FleetWorld {
   readonly world: World;
@@ -43,13 +59,13 @@ export class FleetWorld {
   readonly #clients = new Map<string, string>();
   readonly removed = new Set<Machine>();
 
-  constructor(seed: number, nodes: number) {
+  constructor(seed: number, nodes: number, additions = nothing) {
     this.world = new World({
       seed,
       nodes,
-      host: name => this.#host(name),
-      integrations: name => this.#controllers(this.#named(name)),
-      onStarted: agent => runOperations(this.#adminOf(agent)),
+      host: name => additions.host(this.#happeningsOf(name)),
+      integrations: name => additions.controllers(this.#named(name), this.#controllers(this.#named(name))),
+      onStarted: agent => runOperations(agent, operationContextOf(this.adminOf(agent))),
     });
   }
 
@@ -83,7 +99,7 @@ export class FleetWorld {
   async request(machine: Machine, send: (admin: AdminContext) => Promise<unknown>): Promise<boolean> {
     let outcome: unknown;
     if (!machine.agent) return false;
-    send(this.#adminOf(machine.agent)).then(
+    send(this.adminOf(machine.agent)).then(
       () => (outcome = true),
       error => (outcome = error instanceof Refusal ? false : error),
     );
@@ -91,6 +107,14 @@ export class FleetWorld {
     await this.world.runUntil(() => outcome !== undefined, 90_000, undefined);
     if (outcome instanceof Error) throw outcome;
     return outcome === true;
+  }
+
+  /** Like {@link request}, without waiting for the answer. */
+  send(machine: Machine, send: (admin: AdminContext) => Promise<unknown>): void {
+    if (machine.agent)
+      send(this.adminOf(machine.agent)).catch(
+        error => error instanceof Refusal || this.world.fail(error.stack),
+      );
   }
 
   #named(name: string): Machine {
@@ -102,8 +126,8 @@ export class FleetWorld {
     this.world.timeline.after(delayMs, () => boot === this.#boots.get(machine) && run());
   }
 
-  #host(name: string): FleetHost {
-    return new FleetHost({
+  #happeningsOf(name: string): Happenings {
+    return {
       after: (delayMs, run) => this.world.timeline.after(delayMs, run),
       install: (finish, isFirstAttempt) => {
         const machine = this.#named(name);
@@ -122,7 +146,7 @@ export class FleetWorld {
           this.powerOff(machine, 20_000 + 40_000 * this.world.random(), Number.NEGATIVE_INFINITY),
         );
       },
-    });
+    };
   }
 
   #checkStop(machine: Machine, witness: Agent | undefined, how: string): void {
@@ -144,7 +168,7 @@ export class FleetWorld {
       this.violations.push(`${what}, while it served the shared folders`);
   }
 
-  #adminOf(agent: Agent): AdminContext {
+  adminOf(agent: Agent): AdminContext {
     const decide: AdminContext['peers']['decide'] = async ({ id }, command, session) => {
       const leader = this.world.machines.find(each => each.id === id)?.agent;
       if (!leader) throw new Error('unreachable');
@@ -156,8 +180,28 @@ export class FleetWorld {
       const refused = await Promise.race([answer, agent.until(() => false, 3000).then(() => 'timed-out')]);
       return { refused: refused ?? '', index: leader.consensus.logIndexes.applied };
     };
-    const peers = { decide, ask: async () => null };
-    return this.#admins.getOrInsert(agent, { agent, peers, caller: noCaller } as unknown as AdminContext);
+    /** A machine that is off or stalled does not answer. */
+    const call = <T>(id: string, handle: (peer: Agent, host: FleetHost) => Promise<T>): Promise<T> => {
+      const target = this.world.machines.find(each => each.id === id) ?? assert.fail(id);
+      const late = agent.until(() => false, 20_000).then(() => Promise.reject(silence));
+      const isUp = this.world.machines.some(each => each.agent === agent) && !target.backlog;
+      return Promise.race([
+        late,
+        ...(target.agent && isUp ? [handle(target.agent, this.hostOf(target))] : []),
+      ]);
+    };
+    const peers: Pick<AdminContext['peers'], 'decide' | 'confirm' | 'ask'> = {
+      decide,
+      confirm: ({ id }) => call(id, ({ consensus }) => consensus.readIndex()),
+      ask: ({ id }, name, request) =>
+        call(id, async ({ options }, host) => {
+          const handler = options.controllers.find(({ requests }) => requests?.[name])?.requests?.[name];
+          return (handler && (await Reflect.apply(handler, undefined, [host, request]))) ?? null;
+        }),
+    };
+    const { host } = this.world.machines.find(({ id }) => id === agent.options.id) ?? {};
+    const caller = { ...noCaller, role: 'administrator' };
+    return this.#admins.getOrInsert(agent, { agent, peers, host, caller } as unknown as AdminContext);
   }
 
   #controllers(machine: Machine): readonly Controller[] {
@@ -193,10 +237,18 @@ export class FleetWorld {
         decide: decideHealth,
       },
       {
-        ...reporting('home', 'copy', ({ storage }) => {
+        ...reporting('home', 'copy', view => {
+          const { storage } = view;
           const workingCopies = copiesOf(storage).flatMap(({ id, node }) => (node === machine.id ? id : []));
           return [
-            { status: { disk: '', capacityGib: 100, workingCopies, servedCopy: storage.volume?.server.id } },
+            {
+              status: {
+                disk: placeOn(view, machine.id).disk,
+                capacityGib: 100,
+                workingCopies,
+                servedCopy: storage.volume?.server.id,
+              },
+            },
           ];
         }),
         decide: decideHome,
@@ -205,7 +257,7 @@ export class FleetWorld {
         removalDisruption,
       },
       {
-        ...reporting('jobs', 'jobs', ({ nodes }) => {
+        ...reporting('slurm', 'jobs', ({ nodes }) => {
           if (!nodes.find(({ id }) => id === machine.id)?.drain) return [{}];
           return [{ state: host.jobUntilMs > timeline.nowMs ? 'draining' : 'drained' }];
         }),

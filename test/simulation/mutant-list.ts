@@ -464,6 +464,15 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: '',
     },
   ],
+  'src/operations/roll-call.ts': [
+    {
+      name: 'operations: a step ends without the answer of a suspect',
+      caughtBy: 'S101',
+      saying: 'I28',
+      from: "'it does not respond'",
+      to: 'undefined',
+    },
+  ],
   'src/model/drains.ts': [
     {
       name: 'a member stops although its quorum has nobody to spare',

@@ -6,6 +6,7 @@ import { Worker } from 'node:worker_threads';
 import './fleet-scenarios.ts';
 import './k3s-scenarios.ts';
 import { type Finished, type Scenario, scenarios } from './scenario.ts';
+import './operations-scenarios.ts';
 import './scenarios.ts';
 import './storage-scenarios.ts';
 import './swarm-scenarios.ts';

@@ -3,6 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import './fleet-scenarios.ts';
 import './k3s-scenarios.ts';
 import { scenarios } from './scenario.ts';
+import './operations-scenarios.ts';
 import './scenarios.ts';
 import './storage-scenarios.ts';
 import './swarm-scenarios.ts';

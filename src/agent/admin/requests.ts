@@ -31,6 +31,7 @@ import { getJob, getLoad, listJobs } from '../handlers/job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from '../handlers/leader.ts';
 import { acceptGpus, changeApproval, removeMember, showMember, tagMember } from '../handlers/members.ts';
+import { cancelOperation } from '../handlers/operations.ts';
 import { addPackages, listPackages, removePackages } from '../handlers/packages.ts';
 import { checkReports } from '../handlers/reports.ts';
 import {
@@ -112,6 +113,7 @@ export const requests: {
   RebootMember: ['operator', rebootMember],
   TransferLeader: ['operator', transferLeader],
   MoveService: ['operator', moveService],
+  CancelOperation: ['administrator', cancelOperation],
   ChangeVoting: ['administrator', changeVoting],
   RemoveMember: ['administrator', removeMember],
   LeaveCluster: ['administrator', leaveCluster],

@@ -16,7 +16,7 @@ import { openBackup } from '../handlers/backups.ts';
 import { catchUp } from '../handlers/leader.ts';
 import { saveRecords } from '../handlers/services.ts';
 import { settingsBackup } from '../handlers/state-backup.ts';
-import { healthOf } from '../health/checks.ts';
+import { examine } from '../health/checks.ts';
 import { httpPortOf } from '../http/listener.ts';
 import { definitions } from '../registry.ts';
 import { StateCopies } from '../replication/state-copies.ts';
@@ -57,7 +57,7 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
     catchUp: async () => (await catchUp(await admin)).refused === undefined,
     detectSoftware: async () => (await admin).agent.detectSoftware(),
     leader: async () => (await admin).agent.leadership.leader,
-    health: async () => (await healthOf(localAdmin(await admin))).checks,
+    problems: async () => (await examine(localAdmin(await admin))).problems,
     stateBackup: async () => settingsBackup((await admin).agent),
     changeStorage: async (from, change) =>
       decide(await admin, { kind: 'change-storage', from, change }).then(

@@ -16,10 +16,10 @@ export async function renumberFirst(
   onStatus: (text: string) => void,
 ): Promise<void> {
   const host = realHost();
-  const look = () => advancePlan(host, joinPlanIn(dirname(clusterKey))).catch(messageOf);
-  const gist = (text: string) => text.replace(/: .* files$|: starting$|: finishing$/, '');
+  const look = () =>
+    advancePlan(host, joinPlanIn(dirname(clusterKey))).then(waiting => waiting?.text ?? '', messageOf);
   if (process.geteuid?.() !== 0) return;
-  for (let waiting = gist(await look()); waiting !== ''; ) {
+  for (let waiting = await look(); waiting !== ''; ) {
     log.info({ event: 'agent.waiting' }, waiting);
     onStatus(waiting);
     await clearAdminSocket(socket);
@@ -27,7 +27,7 @@ export async function renumberFirst(
     const shown = waiting;
     while (waiting === shown) {
       await pause(pollMs);
-      waiting = gist(await look());
+      waiting = await look();
     }
     close();
   }

@@ -1,4 +1,5 @@
 // `node-agent start`: runs the agent until it receives a signal.
+
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
@@ -16,6 +17,7 @@ import { type Config, foundingPolicyFrom } from '../config.ts';
 import { type CoreOptions, Cores } from '../cores.ts';
 import { keyCheckOf } from '../handlers/cluster-key.ts';
 import { describerOf } from '../handlers/invite.ts';
+import { operationContextOf } from '../handlers/operations.ts';
 import { followSchedule } from '../handlers/upgrade.ts';
 import { collectWorkload, reused } from '../handlers/workload.ts';
 import { httpPortOf, openHttp } from '../http/listener.ts';
@@ -104,7 +106,7 @@ export async function start(config: Config): Promise<number> {
   if (tailnet) followTailnet(tailnet, agent, follows, portOf(bind));
   recordHistory(agent);
   followSchedule(admin);
-  runOperations(admin);
+  runOperations(agent, operationContextOf(admin));
   onStarted(parts);
   const closeAdmin = await serveAdmin(admin, values['admin.socket']);
   const { close: closePages } = await pages;

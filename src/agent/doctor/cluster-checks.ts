@@ -1,14 +1,15 @@
 // Doctor checks that need a running agent: port, peers, leader and services.
-import { type AdminClient, AdminError } from '../../api/admin-client.ts';
+
+import { AdminError } from '../../api/admin-client.ts';
 import type { ClusterStatus__Output } from '../../api/gen/clusteros/v1/ClusterStatus.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { Host } from '../../host/host.ts';
 import type { Definition } from '../../reconcile/definition.ts';
 import { hostOf, portOf } from '../address.ts';
+import type { Examination } from '../health/checks.ts';
+import { isOfRole, type RoleProblem } from '../health/problems.ts';
 import { doctorTimeoutMs } from '../limits.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
-
-export type AgentInputs = Pick<AdminClient, 'getStatus' | 'listMembers' | 'getLeader'>;
 
 /** @param status the agent's response, or the error if the request failed */
 export function agentFinding(status: ClusterStatus__Output | AdminError): Finding {
@@ -75,37 +76,43 @@ export function peersFinding(
     : note('peers', `${reachable}; unreachable: ${names.join(', ')}`, fix);
 }
 
-export async function leaderFinding(agent: AgentInputs, waitingFor: string): Promise<Finding> {
+export function leaderFinding({ status: { waitingFor }, leader, problems }: Examination): Finding {
   if (waitingFor !== '')
     return broken(
       'leader',
       `this machine is not a member yet: ${waitingFor}`,
       'run "clusterctl invite approval" on a member to see whether this machine is waiting for approval',
     );
-  try {
-    const { name, term } = await agent.getLeader();
-    return ok('leader', `${name}, term ${term}`);
-  } catch (error) {
-    if (!(error instanceof AdminError)) throw error;
-    return broken(
-      'leader',
-      error.detail,
-      'start the missing voters (see "clusterctl cluster voters"); if a majority is permanently lost, run "node-agent recover --from-this-node"',
-    );
-  }
+  const problem = problems.find(({ check }) => check === 'leader');
+  if (!problem) return ok('leader', `${leader?.name}, term ${leader?.term}`);
+  return broken(
+    'leader',
+    problem.text,
+    'start the missing voters (see "clusterctl cluster voters"); if a majority is permanently lost, run "node-agent recover --from-this-node"',
+  );
 }
 
 /** Checks an integration: first each of its prerequisites, then the service itself. */
 export async function* serviceFindings(
   host: Host,
   { name, software }: Definition,
-  own: Member__Output | undefined,
+  { status, members, problems }: Examination,
 ): AsyncGenerator<Finding> {
+  const own = members.find(({ id }) => id === status.id);
+  const problem = problems
+    .filter(isOfRole)
+    .find(({ member, args }) => member === own?.name && args.service === name);
   const { prerequisites = [] } = software ?? {};
   const reports = (own?.services ?? []).filter(({ service }) => service === name);
   if (!software && reports.length === 0) return;
-  for (const stage of prerequisites) yield stageFinding(name, stage, reports, step => step === stage);
-  const finding = stageFinding(name, name, reports, step => !prerequisites.includes(step));
+  for (const stage of prerequisites)
+    yield stageFinding(name, stage, reports, problem?.args.step === stage ? problem : undefined);
+  const finding = stageFinding(
+    name,
+    name,
+    reports,
+    prerequisites.includes(problem?.args.step ?? '') ? undefined : problem,
+  );
   const isRunning = finding.state === 'ok' || finding.state === 'note';
   const warnings = (isRunning && (await software?.warnings?.(host, doctorTimeoutMs))) || [];
   const text = [finding.text, ...warnings.map(([each]) => each)].join('; ');
@@ -113,32 +120,22 @@ export async function* serviceFindings(
   yield warnings.length === 0 ? finding : note(name, text, [...new Set(fixes)].join('; '));
 }
 
-/** Checks one stage (a prerequisite or the service itself), using this node's status reports for the steps in that stage. */
+/** Checks one stage (a prerequisite or the service itself) of this member. */
 function stageFinding(
   service: string,
   stage: string,
   reports: Member__Output['services'],
-  hasStep: (step: string) => boolean,
+  problem: RoleProblem | undefined,
 ): Finding {
   if (reports.length === 0) return skipped(stage, `this node has no role in ${service}`);
   const absent = reports.find(({ state }) => state === 'absent');
   if (absent) return skipped(stage, absent.detail);
-  const inStage = reports.filter(({ step }) => hasStep(step));
-  const failing = inStage.find(({ state }) => state === 'failing');
-  if (failing) {
-    // The detail has the form "problem: fix" or "problem: fix (log line)".
-    const [, text, fix] = /^(.*?): ((?:(?!: ).)*?(?: \([^()]*\))?)$/s.exec(failing.detail) ?? [
-      '',
-      failing.detail,
-      `run "clusterctl service show ${service}" and "clusterctl operations"`,
-    ];
-    return broken(stage, `${failing.role}: ${text} (${failing.reason})`, fix);
+  if (problem) {
+    const { role, detail, reason } = problem.args;
+    return problem.code === 'role-failing'
+      ? broken(stage, `${role}: ${detail} (${reason})`, `run "clusterctl service show ${service}"`)
+      : note(stage, `${role}: ${detail}`);
   }
-  const starting = inStage.find(({ state }) => state === 'starting');
-  if (starting) return note(stage, `${starting.role}: ${starting.detail || 'starting'}`);
   if (stage !== service) return ok(stage, `${stage} is running`);
-  const warned = inStage.find(({ reason }) => reason !== '');
-  return warned
-    ? note(stage, `${warned.role}: ${warned.detail}`)
-    : ok(stage, reports.map(({ role, state }) => `${role} ${state}`).join(', '));
+  return ok(stage, reports.map(({ role, state }) => `${role} ${state}`).join(', '));
 }

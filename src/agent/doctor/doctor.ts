@@ -3,16 +3,10 @@
 
 import { AdminError } from '../../api/admin-client.ts';
 import { addressOf } from '../address.ts';
+import { examine, type HealthSource } from '../health/checks.ts';
 import { peerPort } from '../limits.ts';
 import { definitions } from '../registry.ts';
-import {
-  type AgentInputs,
-  agentFinding,
-  leaderFinding,
-  peersFinding,
-  portFinding,
-  serviceFindings,
-} from './cluster-checks.ts';
+import { agentFinding, leaderFinding, peersFinding, portFinding, serviceFindings } from './cluster-checks.ts';
 import type { Finding } from './finding.ts';
 import {
   clockFinding,
@@ -25,14 +19,14 @@ import {
 } from './machine-checks.ts';
 
 /** Yields a finding for each check, and stops after the first failed check. */
-export async function* diagnose(machine: MachineInputs, agent: AgentInputs): AsyncGenerator<Finding> {
+export async function* diagnose(machine: MachineInputs, agent: HealthSource): AsyncGenerator<Finding> {
   for await (const finding of walk(machine, agent)) {
     yield finding;
     if (finding.state === 'broken') return;
   }
 }
 
-async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator<Finding> {
+async function* walk(machine: MachineInputs, agent: HealthSource): AsyncGenerator<Finding> {
   yield await clockFinding(machine);
   yield await linkFinding(machine);
   const stage = await tailnetStage(machine);
@@ -43,11 +37,10 @@ async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator
     const status = await agent.getStatus();
     yield agentFinding(status);
     yield await portFinding(machine.host, status.address, true);
-    const { members } = await agent.listMembers();
-    yield peersFinding(status, members);
-    yield await leaderFinding(agent, status.waitingFor);
-    const own = members.find(({ id }) => id === status.id);
-    for (const definition of definitions) yield* serviceFindings(machine.host, definition, own);
+    const examination = await examine(agent);
+    yield peersFinding(status, examination.members);
+    yield leaderFinding(examination);
+    for (const definition of definitions) yield* serviceFindings(machine.host, definition, examination);
   } catch (error) {
     if (!(error instanceof AdminError)) throw error;
     // The agent cannot start if another program is using its port, so check the port first. Skip this check if the agent is hung, because

@@ -4,10 +4,9 @@ import { clockEarliestMs } from '../../host/limits.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { hostOf } from '../address.ts';
-import { readClusterKey } from '../identity/cluster-key.ts';
+import { KeyFileError, readClusterKey } from '../identity/cluster-key.ts';
 import { keyIdOf } from '../identity/cluster-keys.ts';
 import { doctorTimeoutMs } from '../limits.ts';
-import { StartError } from '../start-error.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
 
 export interface MachineInputs {
@@ -155,9 +154,8 @@ export async function keyFinding({ clusterKeyFile }: MachineInputs): Promise<Fin
     const what = isTicket ? 'a ticket' : `key ${keyIdOf(key)}, which must be the same on all members`;
     return ok('key', `${clusterKeyFile} contains ${what}`);
   } catch (error) {
-    if (!(error instanceof StartError)) throw error;
-    const [problem = '', ...fix] = error.message.split(': ');
-    return broken('key', problem, fix.join(': '));
+    if (!(error instanceof KeyFileError)) throw error;
+    return broken('key', error.problem, error.fix);
   }
 }
 

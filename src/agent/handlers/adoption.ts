@@ -1,4 +1,5 @@
 // Finds the accounts that people already have on the members, and plans how a new user takes hers over.
+
 import {
   accountName,
   clashOf,
@@ -9,14 +10,16 @@ import {
   type Survey,
   uidsOf,
 } from '../../model/accounts.ts';
-import { counted } from '../../model/counted.ts';
+import { bytesText, counted } from '../../model/counted.ts';
 import { isHere } from '../../model/drains.ts';
+import { shortfallOf } from '../../model/file-plan.ts';
 import { homesFolder, isShared, storageInUse } from '../../model/home.ts';
 import { isSystemId, sshKeysMax } from '../../model/limits.ts';
 import { noUsers, settingsIn } from '../../model/users.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 import { surveyAccounts } from '../../reconcile/survey.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
+import { refuseConflict } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { invalid, rejected } from '../request/refusal.ts';
 
@@ -141,5 +144,19 @@ export const findAccounts: Handler<'FindAccounts'> = async (admin, { user }) => 
   return { accounts, clash: [...clashes].filter(Boolean).join('; ') };
 };
 
-export const copyUserFiles: Handler<'CopyUserFiles'> = async (admin, { name, member, id }) =>
-  askMember(admin, onlineMember(admin, member), 'users.copyHome', { name, id });
+export const copyUserFiles: Handler<'CopyUserFiles'> = async (admin, { name, member, id, dryRun }) => {
+  if (!accountName.safeParse(name).success) throw invalid('bad-request', `invalid name "${name}"`);
+  const node = onlineMember(admin, member);
+  if (dryRun) {
+    refuseConflict(admin, 'files');
+    const plan = await askMember(admin, node, 'users.planCopy', { name });
+    const shortfall = shortfallOf(plan);
+    if (shortfall === 0) return { plan };
+    throw rejected(
+      'no-room',
+      `there is ${bytesText(shortfall)} too little room in ${plan.target}: delete files, or raise the quota with "clusterctl user set"`,
+    );
+  }
+  const { result, ...status } = await askMember(admin, node, 'users.copyHome', { name, id });
+  return { ...status, ...result };
+};

@@ -34,6 +34,11 @@ export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) =
   const record = memberNamed(admin, member);
   const { id } = record;
   const name = agent.nameOf(id);
+  if (agent.state.drains[id]?.reasons.home !== undefined)
+    throw rejected(
+      'conflict',
+      'no job may start while the shared folders are moving: run "clusterctl operations"',
+    );
   // A controller would set its reason again at once, unless it knows that an operator has overruled it.
   for (const owner of Object.keys(reasonsOf(agent.state.drains[id])))
     if (isReachable(record.state) && record.services.some(({ service }) => service === owner))
@@ -58,7 +63,7 @@ export const rebootMember: Handler<'RebootMember'> = async (admin, request) => {
   if (queued && JSON.stringify(queued.spec) === JSON.stringify(operation.spec))
     return { operation: queued.id };
   if (queued) {
-    const cancel = `cancel it with "clusterctl member resume ${agent.nameOf(id)}", and try again`;
+    const cancel = `cancel it with "clusterctl operations cancel ${queued.id}", and try again`;
     throw rejected('already-running', `a reboot with other options is already queued: ${cancel}`);
   }
   const node = view.nodes.find(each => each.id === id);

@@ -43,19 +43,7 @@ export function askRunner<Name extends Extract<RequestName, `backup.${string}`>>
 export async function openBackup(admin: AdminContext, creates: boolean): Promise<number> {
   const [running] = runningOperations(admin.agent.state, 'backup');
   if (running) return running.id;
-  refuseWhile(admin, 'check-backup', 'restore');
   return await openOperation(admin, backup, runnerOf(admin).id, { creates });
-}
-
-function refuseWhile({ agent }: AdminContext, ...kinds: readonly string[]): void {
-  const other = agent.state.operations.find(
-    ({ kind, outcome }) => outcome === 'running' && kinds.includes(kind),
-  );
-  if (other)
-    throw rejected(
-      'already-running',
-      `operation ${other.id} is using the repository: run "clusterctl operations -w"`,
-    );
 }
 
 export const setRepository: Handler<'SetRepository'> = async (admin, request) => {
@@ -72,8 +60,6 @@ export const setRepository: Handler<'SetRepository'> = async (admin, request) =>
       at: at ?? config.backup.at,
     },
   });
-  if (!dryRun && repository !== settingsIn(agent.view()).repository)
-    refuseWhile(admin, 'backup', 'check-backup');
   const startsBackup = repository !== '' && !dryRun && !forRestore;
   const secrets = { backup: { password, environment, sshKey } };
   // The operation must start even if the caller hangs up while restic is being installed.
@@ -100,7 +86,6 @@ export const startBackup: Handler<'StartBackup'> = async admin => ({
 });
 
 export const checkBackup: Handler<'CheckBackup'> = async (admin, { readsAll }) => {
-  refuseWhile(admin, 'backup');
   return { operation: await openOperation(admin, checkSequence, runnerOf(admin).id, { readsAll }) };
 };
 

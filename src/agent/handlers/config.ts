@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigChange } from '../../api/gen/clusteros/v1/ConfigChange.ts';
 import { listed } from '../../api/text.ts';
-import { isReachable } from '../../membership/member.ts';
+import { isEnded } from '../../membership/member.ts';
 import { runnerIn } from '../../model/backup.ts';
 import type { ClusterConfig, Section } from '../../model/config.ts';
 import {
@@ -15,6 +15,8 @@ import {
   withDefaults,
 } from '../../model/config.ts';
 import { type Circumstances, idleAfter } from '../../model/effects.ts';
+import type { FilePlan } from '../../model/file-plan.ts';
+import { settingsIn as homeSettingsIn } from '../../model/home.ts';
 import { tagsIn } from '../../model/members.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import type { Refused } from '../../model/schema.ts';
@@ -24,7 +26,7 @@ import { backup as backupSequence } from '../../operations/backup.ts';
 import type { ChangeContext, Validated } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { changeFollowedMsMax, historyMessageMax } from '../limits.ts';
-import { decide, openOperation, refusalTexts } from '../request/decide.ts';
+import { decide, openOperation, refusalTexts, refuseConflict } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { waitLimitMs } from '../request/handler.ts';
 import { Refusal, rejected } from '../request/refusal.ts';
@@ -35,6 +37,8 @@ import { exclusiveOf } from './services.ts';
 
 type Sections = Partial<Record<Section, object>>;
 
+/** The leader opens a move at once, or when the one before it has ended. */
+const moveOpenedMs = 20_000;
 /** A request that has lost against this many others gives up. */
 const attemptsMax = 20;
 
@@ -70,6 +74,7 @@ export interface Plan {
   /** Empty only if the command would change nothing. */
   readonly changes: readonly string[];
   readonly disruptions: readonly string[];
+  readonly files: FilePlan | null;
   /** The sections that are invalid, and missing from the command. */
   readonly refusals: readonly (Refused & { readonly section: Section })[];
 }
@@ -90,6 +95,18 @@ async function tagDisruptions(
   return (await Promise.all(found)).flat();
 }
 
+/** @throws Refusal if the new sections would pull the storage or the repository from under an operation */
+function refuseWhileHeld(
+  { agent }: Pick<AdminContext, 'agent'>,
+  next: CommandOf<'configure'>['sections'],
+): void {
+  const { home, backup } = presentConfig(agent.state);
+  // A move can be turned back or redirected while it runs.
+  if (next.home && next.home.storage !== home.storage && !homeSettingsIn(agent.state)?.move)
+    refuseConflict({ agent }, { kind: 'move-storage', node: '' });
+  if (next.backup && next.backup.repository !== backup.repository) refuseConflict({ agent }, 'repository');
+}
+
 /** Lets each controller validate its section. Changes nothing. */
 export async function planSections(
   { agent, host }: AdminContext,
@@ -107,6 +124,7 @@ export async function planSections(
     command,
     changes: [] as string[],
     disruptions: [] as string[],
+    files: null as Plan['files'],
     refusals: [] as Plan['refusals'][number][],
   };
   for (const section of sections.filter(each => wanted[each])) {
@@ -135,7 +153,13 @@ export async function planSections(
       command.secrets[name] = agent.options.sealer.seal(new TextEncoder().encode(text));
     plan.changes.push(...(changes.length > 0 ? changes : [`update the settings of ${section}`]));
     plan.disruptions.push(...disruptions);
+    if (result.plan)
+      plan.files = {
+        ...(plan.files?.target ? plan.files : result.plan),
+        places: [...(plan.files?.places ?? []), ...result.plan.places],
+      };
   }
+  refuseWhileHeld({ agent }, command.sections);
   if (command.sections.members)
     plan.disruptions.push(...(await tagDisruptions({ agent, host }, view, command.sections.members)));
   return plan;
@@ -161,8 +185,8 @@ interface ChangeOptions {
   readonly besides?: Pick<Plan, 'changes' | 'disruptions'>;
   /** Set to reply without waiting for the members. */
   readonly noWait?: true;
-  /** Runs right after the commit, with the configuration from before it. */
-  readonly onCommitted?: (before: ClusterConfig) => Promise<unknown>;
+  /** Runs right after the commit, with the configuration from before it. Resolves with the ID of an operation that it has opened. */
+  readonly onCommitted?: (before: ClusterConfig) => Promise<number | undefined>;
 }
 
 /** Returns the plan for a new document. @throws Refusal for its first mistake */
@@ -192,7 +216,7 @@ async function planDocument(
   return {
     ...plan,
     changes: [...plan.changes, ...changes],
-    disruptions: [...plan.disruptions, ...disruptions],
+    disruptions: [...new Set([...plan.disruptions, ...disruptions])],
   };
 }
 
@@ -221,10 +245,18 @@ export async function changeConfig(
     const view = agent.view();
     if (version !== undefined && version !== configVersion(view)) throw stale();
     const after = configFrom(edit(presentConfig(view)), options.blame ?? blameField);
-    const { command, changes, disruptions } = await planDocument(admin, view, after, options);
+    const { command, changes, disruptions, files } = await planDocument(admin, view, after, options);
     const idle = idleAfter(presentConfig(view), after, await circumstancesOf(admin, view));
     if (dryRun || changes.length === 0)
-      return { changes, disruptions, version: configVersion(view), pending: [], idle };
+      return {
+        changes,
+        disruptions,
+        version: configVersion(view),
+        pending: [],
+        idle,
+        operations: [],
+        plan: files,
+      };
     if (disruptions.length > 0 && !force)
       throw rejected(
         'disruptive',
@@ -241,9 +273,13 @@ export async function changeConfig(
       if (hasLost && version === undefined && attempt < attemptsMax) continue;
       throw error;
     }
-    await options.onCommitted?.(presentConfig(view));
+    const operations = [
+      await moveOpenedBy(agent, command),
+      await options.onCommitted?.(presentConfig(view)),
+    ].filter(each => each !== undefined);
     const changed = Object.keys(command.sections);
-    if (!options.noWait)
+    // The caller follows the operations, which may take days.
+    if (!options.noWait && !command.sections.home?.move)
       await agent.until(
         () => pendingOf(agent, changed).every(({ section }) => isRejected(agent, section)),
         waitLimitMs(admin, changeFollowedMsMax),
@@ -254,8 +290,24 @@ export async function changeConfig(
       version: configVersion(agent.state),
       pending: pendingOf(agent, changed),
       idle,
+      operations,
+      plan: null,
     };
   }
+}
+
+/** Resolves with the ID of the operation that the leader opens for a change of the storage. */
+async function moveOpenedBy(
+  agent: Agent,
+  { sections: { home } }: CommandOf<'configure'>,
+): Promise<number | undefined> {
+  if (!home?.move) return undefined;
+  const { version = 0 } = agent.state.settings.home ?? {};
+  const opened = () =>
+    runningOperations(agent.state, 'move-storage').find(({ spec }) => spec.to === home.storage) ??
+    agent.state.operations.find(({ id, kind }) => kind === 'move-storage' && id > version);
+  await agent.until(() => opened() !== undefined, moveOpenedMs);
+  return opened()?.id;
 }
 
 function isRejected(agent: Agent, section: string): boolean {
@@ -267,31 +319,37 @@ function isRejected(agent: Agent, section: string): boolean {
     );
 }
 
+/** Says what a member still does about a section; empty if it has not said, and undefined if it uses the section or need not. */
+export function unappliedOn(agent: Agent, section: string, id: string): string | undefined {
+  const { version = 0 } = agent.state.settings[section] ?? {};
+  const validator = agent.options.controllers.find(({ name }) => name === section)?.settings;
+  const exclusive = validator?.onEveryMember ? undefined : exclusiveOf(agent, section);
+  if (validator?.onEveryMember ? version === 0 || !agent.isAdmitted(id) : id !== exclusive?.node)
+    return undefined;
+  const { services = [] } = agent.record(id) ?? {};
+  if (section === 'users' && services.some(({ status }) => (status?.quotaVersion ?? version) < version))
+    return 'setting the quotas';
+  // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.
+  const reports = services.filter(
+    each => each.service === section && (!exclusive || each.token === exclusive.token),
+  );
+  if (reports.some(each => each.settingsVersion === version)) return undefined;
+  const told = reports.filter(each => each.detail !== '');
+  const unfinished =
+    told.find(each => each.state === 'failing') ?? told.find(each => each.state === 'starting');
+  return (unfinished ?? told[0])?.detail ?? '';
+}
+
 /**
  * Returns the sections that are not in use yet, and the reason. Depending on the controller, a section must be applied either on every
- * reachable member or only on the holder of the exclusive role.
+ * member that may be at work, or only on the holder of the exclusive role.
  */
 export function pendingOf(agent: Agent, names: readonly string[]): { section: string; detail: string }[] {
   return names.flatMap(section => {
-    const { version = 0 } = agent.state.settings[section] ?? {};
-    const validator = agent.options.controllers.find(({ name }) => name === section)?.settings;
-    const exclusive = validator?.onEveryMember ? undefined : exclusiveOf(agent, section);
-    const waiting = agent.records().flatMap(({ id, state, services }) => {
-      const mustFollow = validator?.onEveryMember
-        ? version > 0 && isReachable(state) && agent.isAdmitted(id)
-        : id === exclusive?.node;
-      if (!mustFollow) return [];
-      if (section === 'users' && services.some(({ status }) => (status?.quotaVersion ?? version) < version))
-        return { name: agent.nameOf(id), detail: 'setting the quotas' };
-      // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.
-      const reports = services.filter(
-        each => each.service === section && (!exclusive || each.token === exclusive.token),
-      );
-      if (reports.some(each => each.settingsVersion === version)) return [];
-      const told = reports.filter(each => each.detail !== '');
-      const unfinished =
-        told.find(each => each.state === 'failing') ?? told.find(each => each.state === 'starting');
-      return { name: agent.nameOf(id), detail: (unfinished ?? told[0])?.detail };
+    const isForAll = agent.options.controllers.find(({ name }) => name === section)?.settings?.onEveryMember;
+    const waiting = agent.records().flatMap(({ id, state }) => {
+      const detail = isForAll && isEnded(state) ? undefined : unappliedOn(agent, section, id);
+      return detail === undefined ? [] : { name: agent.nameOf(id), detail };
     });
     if (waiting.length === 0) return [];
     // The members only know that they wait for the move, and not what holds it up.
@@ -332,8 +390,8 @@ export const applyConfig: Handler<'ApplyConfig'> = async (
     secrets: webhook === '' ? {} : { notify: { webhook } },
     async onCommitted({ backup }) {
       const runner = runnerIn(admin.agent.view());
-      if (runner && ![backup.repository, ''].includes(config.backup.repository))
-        await openOperation(admin, backupSequence, runner.id, { creates: true });
+      if (!runner || [backup.repository, ''].includes(config.backup.repository)) return undefined;
+      return await openOperation(admin, backupSequence, runner.id, { creates: true });
     },
   });
 };

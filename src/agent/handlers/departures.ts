@@ -10,7 +10,7 @@ import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
 import { removeMember } from '../../operations/remove-member.ts';
 import { renameMember as renaming } from '../../operations/rename-member.ts';
 import { onlineMember } from '../request/ask.ts';
-import { openOperation, refusalTexts } from '../request/decide.ts';
+import { openOperation, refuseConflict } from '../request/decide.ts';
 import type { Handler } from '../request/handler.ts';
 import { invalid, rejected } from '../request/refusal.ts';
 
@@ -58,6 +58,7 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
         : 'leave the shared folders with one copy',
     );
   const spec = { name: node.name, waits: true, rotate: [], leaves: true };
+  refuseConflict(admin, { kind: 'remove', node: node.id, spec });
   return { effects, operation: dryRun ? 0 : await openOperation(admin, removeMember, node.id, spec) };
 };
 
@@ -73,9 +74,10 @@ export const renameMember: Handler<'RenameMember'> = async (admin, { member, nam
     view.nodes.some(each => each.name === name) ||
     runningOperations(view, 'rename').some(each => each.node !== node.id && each.spec.name === name);
   if (isTaken) throw rejected('name-taken', `a member is named ${name} already`);
-  // Its plan lists the members by name.
-  if (view.upgrade && !['done', 'aborted'].includes(view.upgrade.state))
-    throw rejected('upgrade-running', refusalTexts['upgrade-running']);
+  const isRepeated = runningOperations(view, 'rename').some(
+    each => each.node === node.id && each.spec.name === name,
+  );
+  if (!isRepeated) refuseConflict(admin, { kind: 'rename', node: node.id, spec: { name } });
   const effects = [
     `wait for the running jobs of ${node.name}, and rename it to ${name}. Jobs that ask for the old name cannot start any more`,
     ...kubernetesEffects(view, node),

@@ -63,7 +63,7 @@ export const sendEvents: Handler<'StreamEvents'> = ({ agent }, call) => {
 /** Converts an event to its admin API representation. */
 export function wireEvent(entry: ClusterEvent | HistoryEntry): Event {
   const { atMs, event, level, member, message } = entry;
-  const fields = 'fields' in entry ? entry.fields : {};
+  const fields = 'fields' in entry ? entry.fields : { ...(entry.service && { service: entry.service }) };
   return {
     atMs,
     event,

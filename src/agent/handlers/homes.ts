@@ -7,7 +7,7 @@ import { memberAt } from '../../model/placement.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { moveDisk as sequence } from '../../operations/move-disk.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
-import { openOperation } from '../request/decide.ts';
+import { openOperation, refuseConflict } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { rejected, unavailable } from '../request/refusal.ts';
 
@@ -36,8 +36,11 @@ function memberForDisk(admin: AdminContext, name: string) {
   return member;
 }
 
-export const checkDisk: Handler<'CheckDisk'> = async (admin, { member, path }) =>
-  askMember(admin, memberForDisk(admin, member), 'home.checkDisk', { path });
+export const checkDisk: Handler<'CheckDisk'> = async (admin, { member, path }) => {
+  const node = memberForDisk(admin, member);
+  refuseConflict(admin, { kind: 'move-disk', node: node.id });
+  return await askMember(admin, node, 'home.checkDisk', { path });
+};
 
 export const moveDisk: Handler<'MoveDisk'> = async (admin, { member, path }) => ({
   operation: await openOperation(admin, sequence, memberForDisk(admin, member).id, {

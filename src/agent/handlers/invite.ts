@@ -31,7 +31,7 @@ function factsOf(view: ClusterView): ClusterFacts {
   const model = controllerNode(view) ?? ownNode(view);
   const slurmUid = slurmUidOf(model);
   const accounts = [
-    ...(slurmUid ? [{ name: 'slurm', uid: Number(slurmUid) }] : []),
+    ...(slurmUid ? [{ name: 'slurm', uid: slurmUid }] : []),
     ...(userSettingsIn(view)?.users ?? []),
   ];
   const { clusterCidr, serviceCidr } = k3sSettingsIn(view);
@@ -42,6 +42,9 @@ function factsOf(view: ClusterView): ClusterFacts {
     atMs: Math.round(view.wallMs),
     slurm: releaseOf(versionOf(model)) ?? '',
     users: accounts.map(({ name, uid }) => [name, uid]),
+    reserved: Object.entries(userSettingsIn(view)?.issued ?? {})
+      .filter(([id]) => !accounts.some(({ uid }) => uid === Number(id)))
+      .map(([id, name]) => [name, Number(id)]),
     ranges: [clusterCidr, serviceCidr],
     hasKubernetes: view.assignments.some(({ service }) => service === 'k3s'),
     extras: {
@@ -73,7 +76,11 @@ export const invite: Handler<'Invite'> = async (admin, request) => {
     untilMs: Number(untilMs),
     peers: members.slice(0, peersMax).map(({ address }) => address),
     ...(tailnetTag !== undefined && { tailnet: { tag: tailnetTag, loginServer: await loginServerOf(host) } }),
-    cluster: { ...facts, users: facts.users.slice(0, invitedUsersMax) },
+    cluster: {
+      ...facts,
+      users: facts.users.slice(0, invitedUsersMax),
+      reserved: facts.reserved?.slice(0, invitedUsersMax),
+    },
   });
   const [, url] = /^URIs: ([\w:/.~%-]+)\/apt$/m.exec(await textOrEmpty(host, releaseSourceFile)) ?? [];
   const variable = `CLUSTER_TICKET=${invitation}`;

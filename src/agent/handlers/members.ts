@@ -133,7 +133,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   if (running && rotate !== '' && keys.join() !== running.spec.rotate.join())
     throw rejected(
       'already-running',
-      `${name} is already being removed, with another choice of keys: wait for that, or cancel it with "clusterctl member resume ${name}"`,
+      `${name} is already being removed, with another choice of keys: wait for that, or run "clusterctl operations cancel ${running.id}"`,
     );
   if (running) return { id, name, operation: running.id, keys: existing(running.spec.rotate) };
   // A suspect is judged before its verdict too, because the services no longer ask what a dead member still had to hand over.

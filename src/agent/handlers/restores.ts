@@ -1,13 +1,8 @@
 // Lets users and administrators look at the backups, and restore from them.
 import { normalize } from 'node:path';
-import { restoreRequest } from '../../model/backup.ts';
-import {
-  settingsIn as homeSettingsIn,
-  isShared,
-  projectsFolder,
-  sharedFolder,
-  storageInUse,
-} from '../../model/home.ts';
+import { type Backup, restoreRequest } from '../../model/backup.ts';
+import type { FilePlan } from '../../model/file-plan.ts';
+import { isShared, projectsFolder, sharedFolder, storageInUse } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
 import type { SignedRequest } from '../../model/signed-request.ts';
 import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
@@ -96,8 +91,6 @@ export const restoreFiles: Handler<'RestoreFiles'> = async (admin, { credential,
       'no-role',
       'the members do not share their folders: run "clusterctl home set replicated" as root',
     );
-  if (homeSettingsIn(view)?.move || runningOperations(view, 'restore').length > 0)
-    throw rejected('already-running', 'all files are being moved or restored: run "clusterctl operations"');
   const running = runningOperations(view, 'restore-files').find(({ token }) => token === who.uid);
   if (running && JSON.stringify(running.spec) === JSON.stringify(spec)) return { operation: running.id };
   if (running) throw rejected('already-running', 'another restore of yours is running: wait for it to end');
@@ -124,7 +117,21 @@ export const restoreCluster: Handler<'RestoreCluster'> = async (admin, { backup,
   if (!found) throw notFound('no-such-backup', `backup ${backup} not found`);
   const state = await askRunner(admin, 'backup.state', { backup });
   const { changes } = await restoreState(admin, state, { dryRun: true, isNewCluster: true });
-  if (dryRun) return { changes };
+  if (dryRun) return { changes, plan: found.hasHomes ? await planOf(admin, found) : null };
   const spec = { backup, cluster: found.cluster, hasHomes: found.hasHomes };
   return { changes, operation: await openOperation(admin, clusterSequence, admin.agent.options.id, spec) };
 };
+
+/** The list of the backups has no number of files. A cluster without a storage gets the one in the backup, whose room is unknown. */
+async function planOf(admin: AdminContext, { bytes }: Backup): Promise<FilePlan> {
+  const storage = storageInUse(admin.agent.view()) ?? 'none';
+  const places = [
+    { member: '', path: sharedFolder, effect: 'restore', files: 0, bytes, isComplete: true } as const,
+  ];
+  if (storage === 'none') return { places, target: '' };
+  return {
+    places,
+    target: sharedFolder,
+    roomBytes: await askMember(admin, runnerOf(admin), 'home.room', { storage }),
+  };
+}

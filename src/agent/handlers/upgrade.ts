@@ -12,7 +12,7 @@ import { leftOutText, planFrom, withArrears } from '../../operations/upgrade/pla
 import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
 import { noCaller } from '../request/caller.ts';
-import { decide, memberNamed, refusalTexts } from '../request/decide.ts';
+import { decide, memberNamed, refusalTexts, refuseConflict } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { invalid, rejected } from '../request/refusal.ts';
 
@@ -85,6 +85,7 @@ async function start(
   untilMs: number,
 ) {
   refuseWhileRunning(admin);
+  refuseConflict(admin, 'upgrade');
   if (!changes.every(each => changeShape.safeParse(each).success))
     throw invalid('bad-request', 'the plan contains an invalid name or version');
   const nodes = members.map(name => memberNamed(admin, name).id);

@@ -26,6 +26,7 @@ export const addUser: Handler<'AddUser'> = async (admin, { user, ...options }) =
   const { fields, lastId, ...besides } = await planAdoption(admin, { name, sshKeys, uid, home });
   // proto-loader adds a field such as `_uid` for each optional field that is set.
   const added = Object.fromEntries(Object.entries(user ?? {}).filter(([key]) => !key.startsWith('_')));
+  if (user?.renumberIn.length === 0) delete added.renumberIn;
   const edit = (config: ClusterConfig) => {
     refuseIfKnown(config);
     return {

@@ -1,7 +1,7 @@
 // Reads the cluster key: 32 random bytes, base64-encoded and shared by all nodes. On a new machine, the key file can contain a ticket
 // instead. Tickets are single-use and short-lived.
 import { readFile, stat } from 'node:fs/promises';
-import { exitCode, StartError, usageError } from '../start-error.ts';
+import { exitCode, StartError } from '../start-error.ts';
 
 export const clusterKeyBytes = 32;
 /** Prefix of a ticket. The rest of the ticket has the same format as a cluster key. */
@@ -25,19 +25,29 @@ export async function readClusterKey(path: string): Promise<KeyFile> {
     text = await readFile(path, 'utf8');
   } catch (error) {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-    const problems: Readonly<Record<string, string>> = {
-      ENOENT: `is missing: copy it from a member of the cluster, or create one with "clusterctl key create --out ${path}"`,
-      EACCES: 'cannot be read: start the agent as root or as the owner of the file',
+    const problems: Readonly<Record<string, readonly [string, string]>> = {
+      ENOENT: [
+        'is missing',
+        `copy it from a member of the cluster, or create one with "clusterctl key create --out ${path}"`,
+      ],
+      EACCES: ['cannot be read', 'start the agent as root or as the owner of the file'],
     };
-    const problem = problems[code] ?? `cannot be read (${code}): specify the key file with --cluster-key`;
-    throw new StartError(
+    const [problem, fix] = problems[code] ?? [
+      `cannot be read (${code})`,
+      'specify the key file with --cluster-key',
+    ];
+    throw new KeyFileError(
       `cluster key ${path} ${problem}`,
+      fix,
       code === 'EACCES' ? exitCode.denied : exitCode.usage,
     );
   }
   if ((mode & 0o077) !== 0) {
     const shown = (mode & 0o777).toString(8).padStart(4, '0');
-    throw usageError(`cluster key ${path} can be read by others (mode ${shown}): run "chmod 0600 ${path}"`);
+    throw new KeyFileError(
+      `cluster key ${path} can be read by others (mode ${shown})`,
+      `run "chmod 0600 ${path}"`,
+    );
   }
   const isTicket = text.startsWith(ticketPrefix);
   const trimmed = text.slice(isTicket ? ticketPrefix.length : 0).trim();
@@ -47,7 +57,18 @@ export async function readClusterKey(path: string): Promise<KeyFile> {
       trimmed === ''
         ? 'is empty'
         : `has ${trimmed.length} characters, but must be ${clusterKeyBytes} bytes in base64 (44 characters)`;
-    throw usageError(`cluster key ${path} ${what}: copy the whole file from a member of the cluster`);
+    throw new KeyFileError(`cluster key ${path} ${what}`, 'copy the whole file from a member of the cluster');
   }
   return { key: new Uint8Array(key), isTicket };
+}
+
+export class KeyFileError extends StartError {
+  readonly problem: string;
+  readonly fix: string;
+
+  constructor(problem: string, fix: string, code: number = exitCode.usage) {
+    super(`${problem}: ${fix}`, code);
+    this.problem = problem;
+    this.fix = fix;
+  }
 }

@@ -8,6 +8,8 @@ const prefix = 'invite1_';
 const invitationBytesMax = 65_536;
 const word = z.string().regex(/^[!-~]{0,300}$/);
 
+const accounts = z.array(z.tuple([z.string().regex(/^\w[\w.-]*$/), z.int().min(0)]));
+
 const factsShape = z.object({
   id: word,
   name: word,
@@ -18,7 +20,9 @@ const factsShape = z.object({
   /** The controller's SLURM release, such as `24.11`; empty if there is none. */
   slurm: word,
   /** The name and the UID of each account that must be the same on all members. */
-  users: z.array(z.tuple([z.string().regex(/^\w[\w.-]*$/), z.int().min(0)])),
+  users: accounts,
+  /** The same for its groups and its removed users. */
+  reserved: accounts.optional(),
   /** The address ranges of Kubernetes. */
   ranges: z.array(z.cidrv4()),
   hasKubernetes: z.boolean(),

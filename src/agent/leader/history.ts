@@ -70,13 +70,20 @@ export function recordHistory(agent: Agent): void {
     }
     isSending = false;
   };
-  agent.events.listen(({ atMs, event, level, member, message }) => {
+  agent.events.listen(({ atMs, event, level, member, message, fields }) => {
     if (!isLeader() || !recorded.has(event)) return;
     // A removed member stops without a word, because nobody listens to it any more.
     if (event === 'member.failed' && !Object.values(agent.state.nodes).some(({ name }) => name === member))
       return;
     const text = message.slice(0, historyMessageMax);
-    waiting.push({ atMs: Math.round(atMs), event, level, member, message: text });
+    waiting.push({
+      atMs: Math.round(atMs),
+      event,
+      level,
+      member,
+      message: text,
+      ...(typeof fields.service === 'string' && { service: fields.service }),
+    });
     waiting.splice(0, waiting.length - recordedEventsMax);
     if (!isSending) send().catch(agent.options.onFatal);
   });

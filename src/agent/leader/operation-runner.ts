@@ -1,147 +1,173 @@
 // On the leader, runs the steps of the operations in src/operations, and records their progress in the log.
 
-import type { OperationKind, OperationOf, OperationStep, OperationView } from '../../model/operations.ts';
+import { blockerOf, conflictText } from '../../model/claims.ts';
+import type { OperationKind, OperationOf, OperationStep } from '../../model/operations.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import { backup, checkBackup } from '../../operations/backup.ts';
-import { moveDisk } from '../../operations/move-disk.ts';
-import { moveStorage } from '../../operations/move-storage.ts';
-import type { OperationContext, Sequence } from '../../operations/operation.ts';
-import { StepFailure } from '../../operations/operation.ts';
-import { removeMember } from '../../operations/remove-member.ts';
-import { renameMember } from '../../operations/rename-member.ts';
-import { restoreCluster } from '../../operations/restore-cluster.ts';
-import { restoreFiles } from '../../operations/restore-files.ts';
-import { rotateClusterKey } from '../handlers/cluster-key.ts';
-import { pendingOf } from '../handlers/config.ts';
-import { addPackages } from '../handlers/packages.ts';
-import { keyOf, replaceKey } from '../handlers/services.ts';
-import { inheritBackups, restoreState } from '../handlers/state-backup.ts';
-import { askMember } from '../request/ask.ts';
-import { decide } from '../request/decide.ts';
-import type { AdminContext } from '../request/handler.ts';
+import type { OperationContext, OperationStepOf, Sequence } from '../../operations/operation.ts';
+import { dayMs, StepFailure } from '../../operations/operation.ts';
+import { callRoll } from '../../operations/roll-call.ts';
+import { sequences, whyNotCancellable } from '../../operations/sequences.ts';
+import type { Agent } from '../agent.ts';
 
-const sequences = [
-  removeMember,
-  renameMember,
-  moveDisk,
-  moveStorage,
-  backup,
-  checkBackup,
-  restoreFiles,
-  restoreCluster,
-] as readonly Sequence[];
+type Running = OperationOf<OperationKind>;
+
 const pollMs = 1000;
 const retryMsMax = 60_000;
-const stepLimitMs = 3_600_000;
+/** How long a step may wait for what other operations hold. */
+const queueLimitMs = 30 * dayMs;
+/** How long an operation that is being stopped may try to put things back. */
+const undoLimitMs = 120_000;
+/** A step records a new text only after a tenth of the time that it has waited, within these bounds. */
+const textIntervalMs = { min: 2000, max: 30_000 };
+/** It records its time at least this often, so that a change of the leader does not restart its limit. */
+const clockIntervalMs = 600_000;
 
-function contextOf(admin: AdminContext): OperationContext {
-  const { agent } = admin;
-  return {
-    view: () => agent.view(),
-    services: agent.options.controllers,
-    voters: () => (agent.configuration.outgoing.length > 0 ? undefined : agent.configuration.voters),
-    commit: command => decide(admin, command),
-    ask: (node, name, request) =>
-      askMember(admin, node, name, request).catch(error => {
-        throw error.reason === 'member-failed' ? new StepFailure(error.reason, error.message) : error;
-      }),
-    poll: (node, name, request) => askMember(admin, node, name, request),
-    replaceClusterKey: async () => void (await rotateClusterKey(admin, { dryRun: false })),
-    async replaceServiceKey(service) {
-      const key = keyOf(agent, service);
-      // The k3s servers take minutes to restart one at a time.
-      if (key) await replaceKey(admin, service, key, service !== 'k3s');
-    },
-    addPackage: async name => void (await addPackages(admin, { names: [name], tags: {}, dryRun: false })),
-    restoreState: (text, keepsAfter) =>
-      restoreState(admin, text, { dryRun: false, isNewCluster: true, keepsAfter }).then(
-        ({ skipped }) => skipped,
-        error => {
-          throw error.reason === 'bad-backup' ? new StepFailure(error.reason, error.message) : error;
-        },
-      ),
-    inheritBackups: (cluster, text) => inheritBackups(admin, cluster, text),
-    pending: section => pendingOf(agent, [section])[0]?.detail,
-  };
-}
+/** One operation under one leader. */
+class Run {
+  readonly #agent: Agent;
+  readonly #context: OperationContext;
+  readonly #sequence: Sequence;
+  readonly #id: number;
+  /** The step and the phase that `sinceMs` and `errors` belong to. */
+  #attempt = { phase: '', sinceMs: 0, errors: 0 };
 
-/** Each entry makes every member look at its roles, so a message that differs only in its numbers is not recorded again. */
-const gistOf = (steps: readonly OperationStep[]) =>
-  JSON.stringify(steps.map(({ state, detail }) => [state, detail.replace(/\d+/g, '')]));
+  constructor(agent: Agent, context: OperationContext, sequence: Sequence, id: number) {
+    this.#agent = agent;
+    this.#context = context;
+    this.#sequence = sequence;
+    this.#id = id;
+  }
 
-/** Records that the step at `index` is running or has failed, and that the steps before it are done. */
-async function record(
-  { agent }: AdminContext,
-  operation: OperationView,
-  index: number,
-  detail: string,
-  reason = '',
-): Promise<void> {
-  const steps = operation.steps.map(({ name }, at): OperationStep => {
-    if (at !== index) return { name, state: at < index ? 'done' : 'pending', detail: '' };
-    return { name, state: reason === '' ? 'running' : 'failed', detail: oneLine(detail) };
-  });
-  if (gistOf(steps) === gistOf(operation.steps)) return;
-  const outcome = reason !== '' ? 'failed' : index < steps.length ? 'running' : 'done';
-  const command = {
-    kind: 'advance-operation',
-    id: operation.id,
-    steps,
-    outcome,
-    reason,
-    atMs: Math.round(agent.wallMs),
-  } as const;
-  // After a refusal, the step runs again, here or on the next leader.
-  if ((await agent.consensus.decide(command)) !== undefined) await agent.until(() => false, pollMs);
-}
+  /** Undefined once the operation has ended, or this node no longer leads. */
+  get #operation(): Running | undefined {
+    const { consensus, state } = this.#agent;
+    const found = state.operations.find(({ id, outcome }) => id === this.#id && outcome === 'running');
+    return consensus.leads ? (found as Running | undefined) : undefined;
+  }
 
-/** Resolves when the operation has ended, or when this node no longer leads. */
-async function run(admin: AdminContext, id: number, { steps }: Sequence): Promise<void> {
-  const { agent } = admin;
-  const context = contextOf(admin);
-  const current = () =>
-    agent.consensus.leads
-      ? agent.state.operations.find(each => each.id === id && each.outcome === 'running')
-      : undefined;
-  let attempt = { index: -1, sinceMs: 0, errors: 0 };
-  for (let operation = current(); operation; operation = current()) {
-    const index = stepIndexOf(operation);
-    // A newer agent may have opened the operation, with a step that only such an agent can run.
-    const step = steps.find(({ name }) => name === operation.steps[index]?.name);
-    if (!step) return;
-    if (attempt.index !== index) attempt = { index, sinceMs: agent.nowMs, errors: 0 };
-    const waitedMs = agent.nowMs - attempt.sinceMs;
-    let waitsFor: string | undefined;
+  get #waitedMs(): number {
+    return Math.round(this.#agent.nowMs - this.#attempt.sinceMs);
+  }
+
+  async untilEnded(): Promise<void> {
+    for (let operation = this.#operation; operation; operation = this.#operation) {
+      const index = stepIndexOf(operation);
+      const recorded = operation.steps[index];
+      // A newer agent may have opened the operation, with a step that only such an agent can run.
+      const step = this.#sequence.steps.find(({ name }) => name === recorded?.name);
+      if (!step || !recorded) return;
+      const { stop } = operation;
+      // A step may have made its change at the very moment of the request.
+      const isStopping = stop && (stop.reason !== 'cancelled' || this.#isCancellable(operation));
+      const phase = isStopping ? 'undo' : `${index} ${recorded.state}`;
+      if (this.#attempt.phase !== phase)
+        this.#attempt = {
+          phase,
+          sinceMs: this.#agent.nowMs - (isStopping ? 0 : (recorded.waitedMs ?? 0)),
+          errors: 0,
+        };
+      const hasAdvanced = isStopping
+        ? await this.#undo(operation, stop)
+        : await (recorded.state === 'pending' ? this.#begin(operation) : this.#run(operation, step));
+      if (hasAdvanced) continue;
+      const delayMs = Math.min(retryMsMax, pollMs * 2 ** this.#attempt.errors);
+      await this.#agent.until(
+        () => this.#operation?.stop?.reason !== stop?.reason || !this.#operation,
+        delayMs,
+      );
+    }
+  }
+
+  #isCancellable(operation: Running): boolean {
+    return whyNotCancellable(this.#agent.view(), operation) === undefined;
+  }
+
+  async #begin(operation: Running): Promise<boolean> {
+    const blocker = blockerOf(this.#agent.state, operation);
+    if (blocker)
+      return await this.#wait(operation, `waiting, because ${conflictText(blocker)}`, queueLimitMs);
+    return await this.#record(operation, { state: 'running', detail: '', waitedMs: 0 });
+  }
+
+  async #run(given: Running, step: OperationStepOf<OperationKind>): Promise<boolean> {
+    let operation = given;
     try {
-      waitsFor = (await step.run(context, operation as OperationOf<OperationKind>, waitedMs)) ?? undefined;
-      attempt.errors = 0;
+      const roll = await callRoll(this.#context, operation, step);
+      operation = { ...operation, ...(roll && { members: roll.members }) };
+      // The names must be in the log first, or the next leader would not wait for a member that has just gone.
+      if (String(operation.members) !== String(given.members))
+        return await this.#record(operation, roll?.note ? { note: roll.note } : {});
+      const waitsFor =
+        roll?.waitsFor ?? (await step.run?.(this.#context, operation, this.#waitedMs)) ?? undefined;
+      this.#attempt.errors = 0;
+      if (waitsFor !== undefined) return await this.#wait(operation, waitsFor, step.limitMs);
+      return await this.#record(operation, {
+        state: 'done',
+        detail: '',
+        ...(roll && { answered: roll.members }),
+      });
     } catch (error) {
-      if (error instanceof StepFailure) {
-        await record(admin, operation, index, error.message, error.reason);
-        continue;
-      }
-      waitsFor = messageOf(error);
-      attempt.errors += 1;
+      if (error instanceof StepFailure) return await this.#stop(error.reason, error.message);
+      this.#attempt.errors += 1;
+      return await this.#wait(given, messageOf(error), step.limitMs);
     }
-    if (waitsFor === undefined) {
-      await record(admin, operation, index + 1, '');
-      continue;
-    }
-    await record(
-      admin,
-      operation,
-      index,
-      waitsFor,
-      waitedMs > (step.limitMs ?? stepLimitMs) ? 'timed-out' : '',
-    );
-    await agent.until(() => !current(), Math.min(retryMsMax, pollMs * 2 ** attempt.errors));
+  }
+
+  async #wait(operation: Running, text: string, limitMs: number): Promise<boolean> {
+    const [waitedMs, detail] = [this.#waitedMs, oneLine(text)];
+    if (waitedMs > limitMs) return await this.#stop('timed-out', detail);
+    const before = operation.steps[stepIndexOf(operation)];
+    const { min, max } = textIntervalMs;
+    const textMs = before?.detail === '' ? 0 : Math.min(max, Math.max(min, waitedMs / 10));
+    if (waitedMs - (before?.waitedMs ?? 0) >= (before?.detail === detail ? clockIntervalMs : textMs))
+      await this.#record(operation, { detail, waitedMs });
+    return false;
+  }
+
+  async #stop(reason: string, detail: string): Promise<boolean> {
+    const command = {
+      kind: 'stop-operation',
+      id: this.#id,
+      reason,
+      detail: oneLine(detail),
+      atMs: 0,
+    } as const;
+    return (await this.#agent.consensus.decide(command)) === undefined;
+  }
+
+  async #undo(operation: Running, { reason, detail }: NonNullable<Running['stop']>): Promise<boolean> {
+    const left = await this.#sequence.undo?.(this.#context, operation).then(() => '', messageOf);
+    this.#attempt.errors += 1;
+    if (left && this.#waitedMs < undoLimitMs) return false;
+    const text = oneLine(left ? `${detail}, but its work may go on: ${left}` : detail);
+    return await this.#record(operation, { state: 'failed', detail: text }, reason);
+  }
+
+  /** Changes the present step. Resolves with false after a refusal; the step then runs again, here or on the next leader. */
+  async #record(operation: Running, change: Partial<OperationStep>, reason = ''): Promise<boolean> {
+    const index = stepIndexOf(operation);
+    // Each entry costs every member some work, so the next step begins in the same one if it can.
+    const begins = change.state === 'done' && !blockerOf(this.#agent.state, operation, index + 1);
+    const steps = operation.steps.map((step, at): OperationStep => {
+      if (at === index) return { ...step, ...change };
+      return at === index + 1 && begins ? { ...step, state: 'running' } : step;
+    });
+    const refused = await this.#agent.consensus.decide({
+      kind: 'advance-operation',
+      id: this.#id,
+      steps,
+      ...(operation.members && { members: operation.members }),
+      outcome: reason !== '' ? 'failed' : stepIndexOf({ steps }) < 0 ? 'done' : 'running',
+      reason,
+      atMs: Math.round(this.#agent.wallMs),
+    });
+    return refused === undefined;
   }
 }
 
 /** Continues every running operation, whenever this node leads. */
-export function runOperations(admin: AdminContext): void {
-  const { agent } = admin;
+export function runOperations(agent: Agent, context: OperationContext): void {
   const active = new Set<number>();
   const startDue = () => {
     if (!agent.consensus.leads) return;
@@ -149,7 +175,9 @@ export function runOperations(admin: AdminContext): void {
       for (const { id } of runningOperations(agent.state, sequence.kind)) {
         if (active.has(id)) continue;
         active.add(id);
-        run(admin, id, sequence).then(() => active.delete(id), agent.options.onFatal);
+        new Run(agent, context, sequence, id)
+          .untilEnded()
+          .then(() => active.delete(id), agent.options.onFatal);
       }
   };
   agent.listen(startDue);

@@ -337,12 +337,14 @@ export class ServiceReconciler {
 
 /**
  * Returns whether a change can matter to a role. Most log entries only record what the members have reported: an event, or the progress of
- * a join. Every member would answer each of them with a pass over all its roles.
+ * a join or of a step. Every member would answer each of them with a pass over all its roles.
  */
 export function differsForRoles(before: ClusterState, after: ClusterState): boolean {
   const inputsOf = ({ history: _history, sessions: _sessions, operations, ...rest }: ClusterState) => ({
     ...rest,
-    operations: operations.filter(({ kind }) => kind !== 'join'),
+    operations: operations
+      .filter(({ kind }) => kind !== 'join')
+      .map(({ steps, members: _members, ...each }) => ({ ...each, steps: steps.map(({ state }) => state) })),
   });
   return before !== after && !isDeepStrictEqual(inputsOf(before), inputsOf(after));
 }

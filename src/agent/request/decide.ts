@@ -1,7 +1,9 @@
 // Forwards operator commands to the leader. An operator can send a command to any agent. Each command carries a client ID and a sequence
 // number, so it takes effect only once, even if it is retried with a new leader.
+
 import { randomUUID } from 'node:crypto';
 import type { MemberRecord } from '../../membership/member.ts';
+import { conflictText, refusalOf } from '../../model/claims.ts';
 import type { OperationKind, SpecOf } from '../../model/operations.ts';
 import { type OperatorCommand, operatorCommandFrom } from '../../model/state/command.ts';
 import type { Sequence } from '../../operations/operation.ts';
@@ -31,6 +33,9 @@ export const refusalTexts = {
   'name-taken': 'another member has this name',
   'not-drained': 'the node is not drained',
   'already-running': 'the same operation is already running: run "clusterctl operations" to see its progress',
+  'already-ended': 'the operation has already ended',
+  'unknown-operation': 'the operation is no longer listed',
+  conflict: 'another operation has just begun, and holds what this one needs: run "clusterctl operations"',
   'settings-changed-meanwhile':
     'somebody else has changed the configuration in the meantime: check it and try again',
   'key-changed-meanwhile':
@@ -169,6 +174,17 @@ export function memberNamed({ agent }: Pick<AdminContext, 'agent'>, name: string
   throw notFound('no-such-member', `member ${name} not found`);
 }
 
+/** @throws Refusal if another operation holds what this one needs, and it must not wait for that (model/claims.ts) */
+export function refuseConflict(
+  { agent }: Pick<AdminContext, 'agent'>,
+  wish: Parameters<typeof refusalOf>[1],
+): void {
+  const conflict = refusalOf(agent.state, wish);
+  if (!conflict) return;
+  const cancel = conflict.id === 0 ? '' : `, or run "clusterctl operations cancel ${conflict.id}"`;
+  throw rejected('conflict', `${conflictText(conflict)}: wait for it to end${cancel}`);
+}
+
 /**
  * Starts an operation on `node`, and resolves with its ID. If it is running already, resolves with that one.
  * @param token tells operations apart that may run at the same time
@@ -188,6 +204,9 @@ export async function openOperation<Kind extends OperationKind>(
     );
   const isRepeated =
     latest()?.outcome === 'running' && JSON.stringify(latest()?.spec) === JSON.stringify(spec);
-  if (!isRepeated) await decide(admin, { ...opening(sequence, node, spec, Math.round(agent.wallMs)), token });
+  if (isRepeated) return latest()?.id ?? 0;
+  const command = { ...opening(sequence, node, spec, Math.round(agent.wallMs)), token };
+  refuseConflict(admin, { ...command, kind: sequence.kind });
+  await decide(admin, command);
   return latest()?.id ?? 0;
 }

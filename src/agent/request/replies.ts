@@ -130,8 +130,22 @@ export function operationsOf(agent: Agent): OperationList {
   };
 }
 
-function wireOperation(agent: Agent, { node, spec, ...rest }: Operation): WireOperation {
-  return { ...rest, member: spec && 'name' in spec ? spec.name : agent.nameOf(node) };
+function wireOperation(agent: Agent, operation: Operation): WireOperation {
+  const { node, spec, members: _members, stop: _stop, steps, ...rest } = operation;
+  const report =
+    rest.kind === 'join' && rest.outcome === 'running'
+      ? agent.record(node)?.services.find(({ role, token }) => role === rest.role && token === rest.token)
+      : undefined;
+  return {
+    ...rest,
+    member: spec && 'name' in spec ? spec.name : agent.nameOf(node),
+    steps: steps.map(({ name, state, detail, note = '', answered = [] }) => ({
+      name,
+      state,
+      detail: report?.step === name && state === 'running' ? report.detail : detail || note,
+      answered: answered.map(id => agent.nameOf(id)),
+    })),
+  };
 }
 
 /** The latest upgrade, with a step for each member. */

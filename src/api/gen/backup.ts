@@ -10,6 +10,7 @@ import type { ConfigChange as _clusteros_v1_ConfigChange, ConfigChange__Output a
 import type { ConfigServiceClient as _clusteros_v1_ConfigServiceClient, ConfigServiceDefinition as _clusteros_v1_ConfigServiceDefinition } from './clusteros/v1/ConfigService.ts';
 import type { ExportStateRequest as _clusteros_v1_ExportStateRequest, ExportStateRequest__Output as _clusteros_v1_ExportStateRequest__Output } from './clusteros/v1/ExportStateRequest.ts';
 import type { ExportStateResponse as _clusteros_v1_ExportStateResponse, ExportStateResponse__Output as _clusteros_v1_ExportStateResponse__Output } from './clusteros/v1/ExportStateResponse.ts';
+import type { FilePlan as _clusteros_v1_FilePlan, FilePlan__Output as _clusteros_v1_FilePlan__Output } from './clusteros/v1/FilePlan.ts';
 import type { FileVersion as _clusteros_v1_FileVersion, FileVersion__Output as _clusteros_v1_FileVersion__Output } from './clusteros/v1/FileVersion.ts';
 import type { GetBackupStatusRequest as _clusteros_v1_GetBackupStatusRequest, GetBackupStatusRequest__Output as _clusteros_v1_GetBackupStatusRequest__Output } from './clusteros/v1/GetBackupStatusRequest.ts';
 import type { GetConfigRequest as _clusteros_v1_GetConfigRequest, GetConfigRequest__Output as _clusteros_v1_GetConfigRequest__Output } from './clusteros/v1/GetConfigRequest.ts';
@@ -25,6 +26,7 @@ import type { ListBackupsResponse as _clusteros_v1_ListBackupsResponse, ListBack
 import type { ListVersionsRequest as _clusteros_v1_ListVersionsRequest, ListVersionsRequest__Output as _clusteros_v1_ListVersionsRequest__Output } from './clusteros/v1/ListVersionsRequest.ts';
 import type { ListVersionsResponse as _clusteros_v1_ListVersionsResponse, ListVersionsResponse__Output as _clusteros_v1_ListVersionsResponse__Output } from './clusteros/v1/ListVersionsResponse.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
+import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
 import type { RestoreClusterRequest as _clusteros_v1_RestoreClusterRequest, RestoreClusterRequest__Output as _clusteros_v1_RestoreClusterRequest__Output } from './clusteros/v1/RestoreClusterRequest.ts';
 import type { RestoreClusterResponse as _clusteros_v1_RestoreClusterResponse, RestoreClusterResponse__Output as _clusteros_v1_RestoreClusterResponse__Output } from './clusteros/v1/RestoreClusterResponse.ts';
 import type { RestoreFilesRequest as _clusteros_v1_RestoreFilesRequest, RestoreFilesRequest__Output as _clusteros_v1_RestoreFilesRequest__Output } from './clusteros/v1/RestoreFilesRequest.ts';
@@ -51,6 +53,7 @@ export interface ProtoGrpcType {
       ConfigService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_ConfigServiceClient> & { service: _clusteros_v1_ConfigServiceDefinition }
       ExportStateRequest: MessageTypeDefinition<_clusteros_v1_ExportStateRequest, _clusteros_v1_ExportStateRequest__Output>
       ExportStateResponse: MessageTypeDefinition<_clusteros_v1_ExportStateResponse, _clusteros_v1_ExportStateResponse__Output>
+      FilePlan: MessageTypeDefinition<_clusteros_v1_FilePlan, _clusteros_v1_FilePlan__Output>
       FileVersion: MessageTypeDefinition<_clusteros_v1_FileVersion, _clusteros_v1_FileVersion__Output>
       GetBackupStatusRequest: MessageTypeDefinition<_clusteros_v1_GetBackupStatusRequest, _clusteros_v1_GetBackupStatusRequest__Output>
       GetConfigRequest: MessageTypeDefinition<_clusteros_v1_GetConfigRequest, _clusteros_v1_GetConfigRequest__Output>
@@ -66,6 +69,8 @@ export interface ProtoGrpcType {
       ListVersionsRequest: MessageTypeDefinition<_clusteros_v1_ListVersionsRequest, _clusteros_v1_ListVersionsRequest__Output>
       ListVersionsResponse: MessageTypeDefinition<_clusteros_v1_ListVersionsResponse, _clusteros_v1_ListVersionsResponse__Output>
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
+      Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
+      PlaceEffect: EnumTypeDefinition
       RestoreClusterRequest: MessageTypeDefinition<_clusteros_v1_RestoreClusterRequest, _clusteros_v1_RestoreClusterRequest__Output>
       RestoreClusterResponse: MessageTypeDefinition<_clusteros_v1_RestoreClusterResponse, _clusteros_v1_RestoreClusterResponse__Output>
       RestoreFilesRequest: MessageTypeDefinition<_clusteros_v1_RestoreFilesRequest, _clusteros_v1_RestoreFilesRequest__Output>

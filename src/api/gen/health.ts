@@ -4,6 +4,8 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { AcceptGpusRequest as _clusteros_v1_AcceptGpusRequest, AcceptGpusRequest__Output as _clusteros_v1_AcceptGpusRequest__Output } from './clusteros/v1/AcceptGpusRequest.ts';
 import type { AcceptGpusResponse as _clusteros_v1_AcceptGpusResponse, AcceptGpusResponse__Output as _clusteros_v1_AcceptGpusResponse__Output } from './clusteros/v1/AcceptGpusResponse.ts';
 import type { Accusation as _clusteros_v1_Accusation, Accusation__Output as _clusteros_v1_Accusation__Output } from './clusteros/v1/Accusation.ts';
+import type { CancelOperationRequest as _clusteros_v1_CancelOperationRequest, CancelOperationRequest__Output as _clusteros_v1_CancelOperationRequest__Output } from './clusteros/v1/CancelOperationRequest.ts';
+import type { CancelOperationResponse as _clusteros_v1_CancelOperationResponse, CancelOperationResponse__Output as _clusteros_v1_CancelOperationResponse__Output } from './clusteros/v1/CancelOperationResponse.ts';
 import type { ChangeVotingRequest as _clusteros_v1_ChangeVotingRequest, ChangeVotingRequest__Output as _clusteros_v1_ChangeVotingRequest__Output } from './clusteros/v1/ChangeVotingRequest.ts';
 import type { Check as _clusteros_v1_Check, Check__Output as _clusteros_v1_Check__Output } from './clusteros/v1/Check.ts';
 import type { CheckReportsRequest as _clusteros_v1_CheckReportsRequest, CheckReportsRequest__Output as _clusteros_v1_CheckReportsRequest__Output } from './clusteros/v1/CheckReportsRequest.ts';
@@ -46,6 +48,7 @@ import type { OperationServiceClient as _clusteros_v1_OperationServiceClient, Op
 import type { OperationStep as _clusteros_v1_OperationStep, OperationStep__Output as _clusteros_v1_OperationStep__Output } from './clusteros/v1/OperationStep.ts';
 import type { PackageChange as _clusteros_v1_PackageChange, PackageChange__Output as _clusteros_v1_PackageChange__Output } from './clusteros/v1/PackageChange.ts';
 import type { PlanUpgradeRequest as _clusteros_v1_PlanUpgradeRequest, PlanUpgradeRequest__Output as _clusteros_v1_PlanUpgradeRequest__Output } from './clusteros/v1/PlanUpgradeRequest.ts';
+import type { Problem as _clusteros_v1_Problem, Problem__Output as _clusteros_v1_Problem__Output } from './clusteros/v1/Problem.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from './clusteros/v1/RebootMemberRequest.ts';
 import type { RebootMemberResponse as _clusteros_v1_RebootMemberResponse, RebootMemberResponse__Output as _clusteros_v1_RebootMemberResponse__Output } from './clusteros/v1/RebootMemberResponse.ts';
 import type { RemoveMemberRequest as _clusteros_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _clusteros_v1_RemoveMemberRequest__Output } from './clusteros/v1/RemoveMemberRequest.ts';
@@ -81,6 +84,8 @@ export interface ProtoGrpcType {
       AcceptGpusRequest: MessageTypeDefinition<_clusteros_v1_AcceptGpusRequest, _clusteros_v1_AcceptGpusRequest__Output>
       AcceptGpusResponse: MessageTypeDefinition<_clusteros_v1_AcceptGpusResponse, _clusteros_v1_AcceptGpusResponse__Output>
       Accusation: MessageTypeDefinition<_clusteros_v1_Accusation, _clusteros_v1_Accusation__Output>
+      CancelOperationRequest: MessageTypeDefinition<_clusteros_v1_CancelOperationRequest, _clusteros_v1_CancelOperationRequest__Output>
+      CancelOperationResponse: MessageTypeDefinition<_clusteros_v1_CancelOperationResponse, _clusteros_v1_CancelOperationResponse__Output>
       ChangeVotingRequest: MessageTypeDefinition<_clusteros_v1_ChangeVotingRequest, _clusteros_v1_ChangeVotingRequest__Output>
       Check: MessageTypeDefinition<_clusteros_v1_Check, _clusteros_v1_Check__Output>
       CheckReportsRequest: MessageTypeDefinition<_clusteros_v1_CheckReportsRequest, _clusteros_v1_CheckReportsRequest__Output>
@@ -132,6 +137,7 @@ export interface ProtoGrpcType {
       Outcome: EnumTypeDefinition
       PackageChange: MessageTypeDefinition<_clusteros_v1_PackageChange, _clusteros_v1_PackageChange__Output>
       PlanUpgradeRequest: MessageTypeDefinition<_clusteros_v1_PlanUpgradeRequest, _clusteros_v1_PlanUpgradeRequest__Output>
+      Problem: MessageTypeDefinition<_clusteros_v1_Problem, _clusteros_v1_Problem__Output>
       RebootMemberRequest: MessageTypeDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberRequest__Output>
       RebootMemberResponse: MessageTypeDefinition<_clusteros_v1_RebootMemberResponse, _clusteros_v1_RebootMemberResponse__Output>
       RemoveMemberRequest: MessageTypeDefinition<_clusteros_v1_RemoveMemberRequest, _clusteros_v1_RemoveMemberRequest__Output>

@@ -1,6 +1,8 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { CancelOperationRequest as _clusteros_v1_CancelOperationRequest, CancelOperationRequest__Output as _clusteros_v1_CancelOperationRequest__Output } from './clusteros/v1/CancelOperationRequest.ts';
+import type { CancelOperationResponse as _clusteros_v1_CancelOperationResponse, CancelOperationResponse__Output as _clusteros_v1_CancelOperationResponse__Output } from './clusteros/v1/CancelOperationResponse.ts';
 import type { ListOperationsRequest as _clusteros_v1_ListOperationsRequest, ListOperationsRequest__Output as _clusteros_v1_ListOperationsRequest__Output } from './clusteros/v1/ListOperationsRequest.ts';
 import type { Operation as _clusteros_v1_Operation, Operation__Output as _clusteros_v1_Operation__Output } from './clusteros/v1/Operation.ts';
 import type { OperationList as _clusteros_v1_OperationList, OperationList__Output as _clusteros_v1_OperationList__Output } from './clusteros/v1/OperationList.ts';
@@ -15,6 +17,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   clusteros: {
     v1: {
+      CancelOperationRequest: MessageTypeDefinition<_clusteros_v1_CancelOperationRequest, _clusteros_v1_CancelOperationRequest__Output>
+      CancelOperationResponse: MessageTypeDefinition<_clusteros_v1_CancelOperationResponse, _clusteros_v1_CancelOperationResponse__Output>
       ListOperationsRequest: MessageTypeDefinition<_clusteros_v1_ListOperationsRequest, _clusteros_v1_ListOperationsRequest__Output>
       Operation: MessageTypeDefinition<_clusteros_v1_Operation, _clusteros_v1_Operation__Output>
       OperationKind: EnumTypeDefinition

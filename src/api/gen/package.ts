@@ -1,10 +1,11 @@
 import type * as grpc from '@grpc/grpc-js';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
+import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AddPackagesRequest as _clusteros_v1_AddPackagesRequest, AddPackagesRequest__Output as _clusteros_v1_AddPackagesRequest__Output } from './clusteros/v1/AddPackagesRequest.ts';
 import type { ApplyConfigRequest as _clusteros_v1_ApplyConfigRequest, ApplyConfigRequest__Output as _clusteros_v1_ApplyConfigRequest__Output } from './clusteros/v1/ApplyConfigRequest.ts';
 import type { ConfigChange as _clusteros_v1_ConfigChange, ConfigChange__Output as _clusteros_v1_ConfigChange__Output } from './clusteros/v1/ConfigChange.ts';
 import type { ConfigServiceClient as _clusteros_v1_ConfigServiceClient, ConfigServiceDefinition as _clusteros_v1_ConfigServiceDefinition } from './clusteros/v1/ConfigService.ts';
+import type { FilePlan as _clusteros_v1_FilePlan, FilePlan__Output as _clusteros_v1_FilePlan__Output } from './clusteros/v1/FilePlan.ts';
 import type { GetConfigRequest as _clusteros_v1_GetConfigRequest, GetConfigRequest__Output as _clusteros_v1_GetConfigRequest__Output } from './clusteros/v1/GetConfigRequest.ts';
 import type { GetConfigResponse as _clusteros_v1_GetConfigResponse, GetConfigResponse__Output as _clusteros_v1_GetConfigResponse__Output } from './clusteros/v1/GetConfigResponse.ts';
 import type { ListPackagesRequest as _clusteros_v1_ListPackagesRequest, ListPackagesRequest__Output as _clusteros_v1_ListPackagesRequest__Output } from './clusteros/v1/ListPackagesRequest.ts';
@@ -12,6 +13,7 @@ import type { ListPackagesResponse as _clusteros_v1_ListPackagesResponse, ListPa
 import type { Package as _clusteros_v1_Package, Package__Output as _clusteros_v1_Package__Output } from './clusteros/v1/Package.ts';
 import type { PackageServiceClient as _clusteros_v1_PackageServiceClient, PackageServiceDefinition as _clusteros_v1_PackageServiceDefinition } from './clusteros/v1/PackageService.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
+import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
 import type { RemovePackagesRequest as _clusteros_v1_RemovePackagesRequest, RemovePackagesRequest__Output as _clusteros_v1_RemovePackagesRequest__Output } from './clusteros/v1/RemovePackagesRequest.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -25,6 +27,7 @@ export interface ProtoGrpcType {
       ApplyConfigRequest: MessageTypeDefinition<_clusteros_v1_ApplyConfigRequest, _clusteros_v1_ApplyConfigRequest__Output>
       ConfigChange: MessageTypeDefinition<_clusteros_v1_ConfigChange, _clusteros_v1_ConfigChange__Output>
       ConfigService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_ConfigServiceClient> & { service: _clusteros_v1_ConfigServiceDefinition }
+      FilePlan: MessageTypeDefinition<_clusteros_v1_FilePlan, _clusteros_v1_FilePlan__Output>
       GetConfigRequest: MessageTypeDefinition<_clusteros_v1_GetConfigRequest, _clusteros_v1_GetConfigRequest__Output>
       GetConfigResponse: MessageTypeDefinition<_clusteros_v1_GetConfigResponse, _clusteros_v1_GetConfigResponse__Output>
       ListPackagesRequest: MessageTypeDefinition<_clusteros_v1_ListPackagesRequest, _clusteros_v1_ListPackagesRequest__Output>
@@ -32,6 +35,8 @@ export interface ProtoGrpcType {
       Package: MessageTypeDefinition<_clusteros_v1_Package, _clusteros_v1_Package__Output>
       PackageService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_PackageServiceClient> & { service: _clusteros_v1_PackageServiceDefinition }
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
+      Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
+      PlaceEffect: EnumTypeDefinition
       RemovePackagesRequest: MessageTypeDefinition<_clusteros_v1_RemovePackagesRequest, _clusteros_v1_RemovePackagesRequest__Output>
     }
   }

@@ -10,8 +10,10 @@ import type { CheckBackupResponse as _clusteros_v1_CheckBackupResponse, CheckBac
 import type { ConfigChange as _clusteros_v1_ConfigChange, ConfigChange__Output as _clusteros_v1_ConfigChange__Output } from './clusteros/v1/ConfigChange.ts';
 import type { ConfigServiceClient as _clusteros_v1_ConfigServiceClient, ConfigServiceDefinition as _clusteros_v1_ConfigServiceDefinition } from './clusteros/v1/ConfigService.ts';
 import type { CopyUserFilesRequest as _clusteros_v1_CopyUserFilesRequest, CopyUserFilesRequest__Output as _clusteros_v1_CopyUserFilesRequest__Output } from './clusteros/v1/CopyUserFilesRequest.ts';
+import type { CopyUserFilesResponse as _clusteros_v1_CopyUserFilesResponse, CopyUserFilesResponse__Output as _clusteros_v1_CopyUserFilesResponse__Output } from './clusteros/v1/CopyUserFilesResponse.ts';
 import type { ExportStateRequest as _clusteros_v1_ExportStateRequest, ExportStateRequest__Output as _clusteros_v1_ExportStateRequest__Output } from './clusteros/v1/ExportStateRequest.ts';
 import type { ExportStateResponse as _clusteros_v1_ExportStateResponse, ExportStateResponse__Output as _clusteros_v1_ExportStateResponse__Output } from './clusteros/v1/ExportStateResponse.ts';
+import type { FilePlan as _clusteros_v1_FilePlan, FilePlan__Output as _clusteros_v1_FilePlan__Output } from './clusteros/v1/FilePlan.ts';
 import type { FileVersion as _clusteros_v1_FileVersion, FileVersion__Output as _clusteros_v1_FileVersion__Output } from './clusteros/v1/FileVersion.ts';
 import type { FindAccountsRequest as _clusteros_v1_FindAccountsRequest, FindAccountsRequest__Output as _clusteros_v1_FindAccountsRequest__Output } from './clusteros/v1/FindAccountsRequest.ts';
 import type { FindAccountsResponse as _clusteros_v1_FindAccountsResponse, FindAccountsResponse__Output as _clusteros_v1_FindAccountsResponse__Output } from './clusteros/v1/FindAccountsResponse.ts';
@@ -32,6 +34,7 @@ import type { ListVersionsRequest as _clusteros_v1_ListVersionsRequest, ListVers
 import type { ListVersionsResponse as _clusteros_v1_ListVersionsResponse, ListVersionsResponse__Output as _clusteros_v1_ListVersionsResponse__Output } from './clusteros/v1/ListVersionsResponse.ts';
 import type { MemberAccount as _clusteros_v1_MemberAccount, MemberAccount__Output as _clusteros_v1_MemberAccount__Output } from './clusteros/v1/MemberAccount.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
+import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
 import type { RemoveUserRequest as _clusteros_v1_RemoveUserRequest, RemoveUserRequest__Output as _clusteros_v1_RemoveUserRequest__Output } from './clusteros/v1/RemoveUserRequest.ts';
 import type { RestoreClusterRequest as _clusteros_v1_RestoreClusterRequest, RestoreClusterRequest__Output as _clusteros_v1_RestoreClusterRequest__Output } from './clusteros/v1/RestoreClusterRequest.ts';
 import type { RestoreClusterResponse as _clusteros_v1_RestoreClusterResponse, RestoreClusterResponse__Output as _clusteros_v1_RestoreClusterResponse__Output } from './clusteros/v1/RestoreClusterResponse.ts';
@@ -61,8 +64,10 @@ export interface ProtoGrpcType {
       ConfigChange: MessageTypeDefinition<_clusteros_v1_ConfigChange, _clusteros_v1_ConfigChange__Output>
       ConfigService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_ConfigServiceClient> & { service: _clusteros_v1_ConfigServiceDefinition }
       CopyUserFilesRequest: MessageTypeDefinition<_clusteros_v1_CopyUserFilesRequest, _clusteros_v1_CopyUserFilesRequest__Output>
+      CopyUserFilesResponse: MessageTypeDefinition<_clusteros_v1_CopyUserFilesResponse, _clusteros_v1_CopyUserFilesResponse__Output>
       ExportStateRequest: MessageTypeDefinition<_clusteros_v1_ExportStateRequest, _clusteros_v1_ExportStateRequest__Output>
       ExportStateResponse: MessageTypeDefinition<_clusteros_v1_ExportStateResponse, _clusteros_v1_ExportStateResponse__Output>
+      FilePlan: MessageTypeDefinition<_clusteros_v1_FilePlan, _clusteros_v1_FilePlan__Output>
       FileVersion: MessageTypeDefinition<_clusteros_v1_FileVersion, _clusteros_v1_FileVersion__Output>
       FindAccountsRequest: MessageTypeDefinition<_clusteros_v1_FindAccountsRequest, _clusteros_v1_FindAccountsRequest__Output>
       FindAccountsResponse: MessageTypeDefinition<_clusteros_v1_FindAccountsResponse, _clusteros_v1_FindAccountsResponse__Output>
@@ -83,6 +88,8 @@ export interface ProtoGrpcType {
       ListVersionsResponse: MessageTypeDefinition<_clusteros_v1_ListVersionsResponse, _clusteros_v1_ListVersionsResponse__Output>
       MemberAccount: MessageTypeDefinition<_clusteros_v1_MemberAccount, _clusteros_v1_MemberAccount__Output>
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
+      Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
+      PlaceEffect: EnumTypeDefinition
       RemoveUserRequest: MessageTypeDefinition<_clusteros_v1_RemoveUserRequest, _clusteros_v1_RemoveUserRequest__Output>
       RestoreClusterRequest: MessageTypeDefinition<_clusteros_v1_RestoreClusterRequest, _clusteros_v1_RestoreClusterRequest__Output>
       RestoreClusterResponse: MessageTypeDefinition<_clusteros_v1_RestoreClusterResponse, _clusteros_v1_RestoreClusterResponse__Output>

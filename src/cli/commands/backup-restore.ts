@@ -1,15 +1,17 @@
 // `clusterctl backup restore`: brings back a file, a user's home folder, the settings, or a whole cluster.
+
 import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import { ageText, countText, sizeText } from '../../api/text.ts';
 import { homesFolder, sharedFolder } from '../../model/folders.ts';
 import { usageError } from '../exit.ts';
+import { planLines } from '../file-plan.ts';
 import { readInput } from '../files.ts';
 import { followOperation } from '../follow.ts';
 import { installTimeoutMs } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { withProgress } from '../progress.ts';
-import { confirm, note, plain } from '../shell.ts';
+import { confirm, note, plain, type Shell } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import type { RepositoryFlags } from './backup-repository.ts';
 import {
@@ -90,25 +92,13 @@ async function restore(session: Session, flags: Flags, given: string | undefined
     if (backup && !backup.isOwn) return await restoreCluster(session, flags, backup);
   }
   const path = given ? resolve(given) : user ? await homeOf(session, user) : sharedFolder;
-  if (overwrite && !dryRun)
-    await confirm(
-      session.shell,
-      `This will undo all changes to the backed-up files in ${flags.to ?? path}.`,
-      'restore',
-      yes,
-    );
-  await restoreFiles(session, flags, path);
+  // The files come from the very backup that the question names.
+  const backup = overwrite && !dryRun && !yes ? await confirmOverwrite(session, flags, path) : flags.backup;
+  await restoreFiles(session, { ...flags, ...(backup && { backup }) }, path);
 }
 
-async function homeOf({ client }: Session, user: string): Promise<string> {
-  return (await client.listUsers()).users.find(({ name }) => name === user)?.home ?? `${homesFolder}/${user}`;
-}
-
-async function restoreFiles(
-  session: Session,
-  { backup = '', to, overwrite, dryRun }: Flags,
-  path: string,
-): Promise<void> {
+/** Runs a restore or its dry run to the end. */
+async function resultOf(session: Session, { backup = '', to, overwrite, dryRun }: Flags, path: string) {
   const { client, shell } = session;
   const request = { path, to: to === undefined ? '' : resolve(to), backup, overwrite, dryRun };
   const { operation } = await client.restoreFiles({
@@ -118,16 +108,50 @@ async function restoreFiles(
   const status = async () => client.getRestoreStatus({ credential: await credentialFor(session, 'status') });
   await followOperation(session, operation, { live: () => status().then(progressIn) });
   const { state: _state, text: _text, ...result } = await status();
+  const { files, bytes, roomBytes } = result;
+  const target = request.to || path;
+  const places = [{ member: '', path: target, effect: 'restore', files, bytes, isComplete: true } as const];
+  return {
+    result,
+    target,
+    source: sourceText(shell, result.backup, result.atMs),
+    plan: planLines({ places, target, roomBytes }),
+  };
+}
+
+const sourceText = ({ nowMs }: Shell, id: string, atMs: number) =>
+  `backup ${id}, made ${ageText(nowMs() - atMs)} ago (${new Date(atMs).toISOString().slice(0, 16).replace('T', ' ')} UTC)`;
+
+/** Resolves with the ID of the backup. @throws CliError */
+async function confirmOverwrite(session: Session, flags: Flags, path: string): Promise<string> {
+  const { result, target, source, plan } = await resultOf(session, { ...flags, dryRun: true }, path);
+  const lines = [
+    ...plan,
+    ...(result.isResumed ? [resumedText] : []),
+    plain(`This will replace the files in ${target} with those of ${source}.`),
+  ];
+  await confirm(session.shell, lines.join('\n'), 'restore', false);
+  return result.backup;
+}
+
+const resumedText = 'An interrupted restore had chosen this backup. To use another one, add --backup.';
+
+async function homeOf({ client }: Session, user: string): Promise<string> {
+  return (await client.listUsers()).users.find(({ name }) => name === user)?.home ?? `${homesFolder}/${user}`;
+}
+
+async function restoreFiles(session: Session, flags: Flags, path: string): Promise<void> {
+  const [{ shell }, { backup = '', dryRun }] = [session, flags];
+  const { result, target, source, plan } = await resultOf(session, flags, path);
   const { files, bytes, kept, denied, blocked } = result;
   const what =
     files === 0
       ? 'nothing'
       : `${files} ${files === 1 ? 'file or folder' : 'files and folders'} (${sizeText(bytes)})`;
-  const source = `backup ${result.backup}, made ${ageText(shell.nowMs() - result.atMs)} ago`;
-  const text = `${dryRun ? 'Would restore' : 'Restored'} ${what} in ${request.to || path} from ${source}.`;
+  const text = `${dryRun ? 'Would restore' : 'Restored'} ${what} in ${target} from ${source}.`;
   await print(session, { path, ...result }, `${plain(text)}\n`);
-  if (result.isResumed)
-    note(shell, 'An interrupted restore had chosen this backup. To use another one, add --backup.');
+  if (dryRun) for (const line of plan) note(shell, line);
+  if (result.isResumed) note(shell, resumedText);
   if (kept > 0)
     note(shell, `Kept ${countText(kept, 'existing file')}. To replace existing files, add --overwrite.`);
   for (const folder of blocked)
@@ -153,9 +177,9 @@ async function restoreCluster(
   { id, atMs }: Backup__Output,
 ): Promise<void> {
   const { client, shell } = session;
-  const { changes } = await whileReading(session, client.restoreCluster({ backup: id, dryRun: true }));
-  for (const change of changes) note(shell, change);
-  const source = `backup ${id}, made ${ageText(shell.nowMs() - atMs)} ago`;
+  const { changes, plan } = await whileReading(session, client.restoreCluster({ backup: id, dryRun: true }));
+  for (const change of [...changes, ...planLines(plan)]) note(shell, change);
+  const source = sourceText(shell, id, atMs);
   const what = `This will replace the users, the settings and the accounting history with those of ${source}, and restore the files.`;
   if (dryRun) return note(shell, `${what} Nothing was changed.`);
   await confirm(shell, what, 'restore', yes);

@@ -41,7 +41,14 @@ async function leave(session: Session, { force, keepPackages, dryRun, yes }: Fla
     throw new CliError(exitCode.denied, 'only root can do that', 'run the command with sudo');
   if (isShared(process.cwd()))
     throw new CliError(exitCode.usage, 'this shell is in the shared folders', 'run "cd /" first');
-  const { isOut, undoSetup } = await import('../../setup/leave.ts');
+  const { doomedOperator, isOut, undoSetup } = await import('../../setup/leave.ts');
+  const operator = await doomedOperator();
+  if (operator && !dryRun)
+    throw new CliError(
+      exitCode.usage,
+      `leaving deletes the account ${operator} here, which would end this session and this command`,
+      'log in with an account that the machine had before, or run it in the background: "sudo systemd-run --unit leave clusterctl leave --yes"',
+    );
   const wasOut = await isOut();
   const plan = force || wasOut ? undefined : await planOf(session);
   const effects = [

@@ -74,7 +74,7 @@ async function reboot(session: Session, flags: Flags, wanted: string): Promise<v
     requeue,
     requeueAfterMs: deadlineMs ?? 0,
   });
-  const goesOn = `The reboot continues without this command. To cancel it, run "clusterctl member resume ${name}"`;
+  const goesOn = `The reboot continues without this command. To cancel it, run "clusterctl operations cancel ${operation}"`;
   if (!flags.wait) return print(session, { id, name, operation }, `${name} will reboot. ${goesOn}.\n`);
   note(shell, `${goesOn}.`);
   const limitMs = requeue || deadlineMs === undefined ? Number.POSITIVE_INFINITY : deadlineMs;

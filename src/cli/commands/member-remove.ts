@@ -83,7 +83,7 @@ async function remove(
       `${goesOn}: run "clusterctl operations" on another member.\n`,
     );
   note(shell, `${goesOn}.`);
-  await followOperation(session, operation, { timeoutMs: session.timeoutMs });
+  await followOperation(session, operation);
   const isRotated = keys.length > 0;
   await print(
     session,

@@ -1,10 +1,13 @@
 // `clusterctl operations`: lists running and finished operations.
+
 import type { Operation__Output } from '../../api/gen/clusteros/v1/Operation.ts';
 import { operationText, standingFailures, stepText, whyText } from '../../api/operations.ts';
 import { ageText, countText, spanText, tallyText } from '../../api/text.ts';
+import { CliError, exitCode } from '../exit.ts';
+import { followOperation, patiently } from '../follow.ts';
 import { formats, isTable, type Noun, printChanges, printList } from '../output.ts';
 import { hint, note } from '../shell.ts';
-import { type Session, untilStopped, type Verb } from '../verb.ts';
+import { countFrom, type Session, untilStopped, type Verb } from '../verb.ts';
 
 const isoTime = (ms: number) => (ms === 0 ? null : new Date(ms).toISOString());
 
@@ -35,10 +38,49 @@ const operationNoun = (nowMs: () => number): Noun<Operation__Output> => ({
 });
 
 export function addOperations(program: Verb): void {
-  program
+  const verb = program
     .verb('operations', 'Show running and finished operations, such as a node joining SLURM.', formats)
     .option('-w, --watch', `print operations as they change, ${untilStopped}`, false)
     .run(operations);
+  verb
+    .verb('cancel', 'Stop an operation, and put back what it has changed.', ['table'])
+    .argument('<ID>', 'from "clusterctl operations"')
+    .option('--dry-run', 'only show whether it can be cancelled', false)
+    .run(cancel);
+}
+
+async function cancel(
+  session: Session,
+  { dryRun }: { readonly dryRun: boolean },
+  given: string,
+): Promise<void> {
+  const { client, shell } = session;
+  const id = countFrom('ID', given);
+  await client.cancelOperation({ id, dryRun });
+  if (dryRun) return note(shell, `Operation ${id} can be cancelled. Nothing was changed.`);
+  let all: readonly Operation__Output[] = [];
+  const own = () => all.find(each => each.id === id);
+  const late = await patiently(session, session.followMs, async () => {
+    all = (await client.listOperations()).operations;
+    return own()?.outcome === 'running' ? `waiting for operation ${id} to stop` : undefined;
+  });
+  if (late) throw new CliError(exitCode.timedOut, `timed out ${late}`, 'run "clusterctl operations -w"');
+  if (own()?.outcome === 'done')
+    throw new CliError(exitCode.failed, `operation ${id} was too far, and has finished`);
+  shell.stdout.write(`Cancelled operation ${id}.\n`);
+  if (own()?.kind !== 'move-storage') return;
+  // The leader opens the move that takes the files back a moment later.
+  await patiently(session, session.timeoutMs, async () => {
+    const isMoving = (await client.listMembers()).members.some(({ drainReasons }) => 'home' in drainReasons);
+    all = (await client.listOperations()).operations.filter(
+      each => each.kind === 'move-storage' && each.id > id,
+    );
+    return isMoving && all.length === 0 ? 'waiting for the members to take jobs again' : undefined;
+  });
+  for (const back of all) {
+    note(shell, `Operation ${back.id} moves the files back.`);
+    await followOperation(session, back.id);
+  }
 }
 
 async function operations(session: Session, { watch }: { readonly watch: boolean }): Promise<void> {

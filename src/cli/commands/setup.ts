@@ -1,12 +1,15 @@
 // `clusterctl init`, `join` and `invite`: create a cluster, and add machines to it.
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { Option } from 'commander';
 import { AdminError } from '../../api/admin-client.ts';
 import { activeReports } from '../../api/health.ts';
 import { spanText } from '../../api/text.ts';
+import type { Place } from '../../model/file-plan.ts';
 import type { Finding } from '../../setup/checks.ts';
 import type { Enrolment, Plan, Wish } from '../../setup/enrol.ts';
 import { CliError, exitCode, withSetupErrors } from '../exit.ts';
+import { placesToReown, planLines } from '../file-plan.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
@@ -137,6 +140,20 @@ async function agree(
   return !prepare && !dryRun;
 }
 
+async function withChosenPlaces(
+  shell: Shell,
+  { renumbering }: Plan,
+  files: ReadonlyMap<string, readonly Place[]>,
+) {
+  const chosen = new Map<string, readonly string[]>();
+  for (const [name, places] of files)
+    chosen.set(
+      name,
+      (await placesToReown(shell, places, name)).map(({ path }) => path),
+    );
+  return renumbering.map(each => ({ ...each, also: chosen.get(each.name) }));
+}
+
 async function enrol(session: Session, flags: Flags, ticket: string | undefined): Promise<void> {
   const { shell } = session;
   const say = (text: string) => note(shell, text);
@@ -152,6 +169,13 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
     );
   }
   let plan = await enrolment.plan();
+  const shown = new Set<string>();
+  const showFiles = async () => {
+    for (const [name, places] of await enrolment.filesOf(plan))
+      for (const line of planLines({ places, target: '' }).map(each => `${name}: ${each}`))
+        if (!shown.has(line) && shown.add(line)) say(line);
+  };
+  if (plan.findings.every(({ isWarning }) => isWarning)) await showFiles();
   if (!(await agree(shell, plan, flags))) return;
   if (await enrolment.signIn()) {
     const { disruptions: agreed } = plan;
@@ -161,9 +185,13 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
       plan.findings.filter(({ isWarning }) => !isWarning),
       'it is on the tailnet, but not in the cluster',
     );
+    await showFiles();
     await confirmNew(shell, plan.disruptions, agreed, flags.yes);
   }
-  const busy = await enrolment.start(plan);
+  const renumbering = flags.yes
+    ? plan.renumbering
+    : await withChosenPlaces(shell, plan, await enrolment.filesOf(plan));
+  const busy = await enrolment.start({ ...plan, renumbering });
   if (busy.length > 0)
     throw new CliError(
       exitCode.unhealthy,

@@ -1,7 +1,9 @@
 // `clusterctl user`: lists and changes the users that exist on all members. Users are stored in the settings of the `users` service.
 
+import type { FilePlan__Output } from '../../api/gen/clusteros/v1/FilePlan.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
+import { placeName, placesToReown } from '../file-plan.ts';
 import { readInput } from '../files.ts';
 import { homeTimeoutMsDefault, moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
@@ -80,6 +82,10 @@ export function addUser(program: Verb): void {
       '--home <FOLDER>',
       'home folder, for a lab that shares /home itself (default: /cluster/home/USER)',
     )
+    .option(
+      '--also <MEMBER:FOLDER...>',
+      'if an existing account gets another UID: further places whose files are hers',
+    )
     .option(...quotaOption)
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
@@ -128,6 +134,7 @@ interface AddFlags {
   readonly sshKey?: readonly string[];
   readonly group?: readonly string[];
   readonly uid?: string;
+  readonly also?: readonly string[];
   readonly home?: string;
   readonly quota?: string;
   readonly dryRun: boolean;
@@ -142,12 +149,16 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
   const user = {
     name,
     groups,
+    renumberIn: [...(flags.also ?? [])],
     sshKeys: await keysIn(sshKey),
     ...(uid && { uid: Number(uid) }),
     ...(home && { home }),
     ...(quota !== undefined && { quota }),
   };
-  const code = await applyChange(session, { dryRun, yes, expected: name }, options =>
+  const onPlan = async ({ places }: FilePlan__Output) => {
+    user.renumberIn.push(...(await placesToReown(session.shell, places, name)).map(placeName));
+  };
+  const code = await applyChange(session, { dryRun, yes, expected: name, onPlan }, options =>
     session.client.addUser({ user, ...options }),
   );
   if (dryRun) return code;

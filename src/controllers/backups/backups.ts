@@ -91,6 +91,7 @@ export function backupsController(parts: Parts) {
         runner.check(host, await viewAt(host, request.version), request),
       'backup.prune': async (host, request) =>
         runner.prune(host, await viewAt(host, request.version), request),
+      'backup.stop': async (host, request) => runner.stop(host, await viewAt(host, request.version), request),
       'backup.status': async (host, { version }) => runner.status(host, await viewAt(host, version)),
     },
     roleGroups: [nightlyGroup(parts)],

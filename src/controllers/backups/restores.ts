@@ -10,7 +10,7 @@ import type { Account, InputOf } from '../../model/tasks.ts';
 import { settingsIn as usersIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
-import { repositoryOf } from './runner.ts';
+import { repositoryOf, restoreTask } from './runner.ts';
 
 /** A request to a member ends after 150 s. */
 const answerTimeoutS = 130;
@@ -55,8 +55,6 @@ async function extract(
 }
 
 const extractedAt = ({ folder }: Task<'extract'>, file: string) => `${folder}/${file.replaceAll('/', '-')}`;
-
-const restoreTask = (host: Host, uid: number) => new Task(host, 'restore', `restore-${uid}`);
 
 /** @param viewAt resolves with a view that has this version of the backup settings */
 export function restoreRequests(

@@ -70,6 +70,8 @@ function sourceIn(view: ClusterView): Shared {
 const orFailure = <Status>(status: Promise<Status>) =>
   status.catch(error => ({ state: 'failed' as const, text: oneLine(messageOf(error)), result: undefined }));
 
+export const restoreTask = (host: Host, uid: number) => new Task(host, 'restore', `restore-${uid}`);
+
 export class Runner {
   readonly #parts: RunnerParts;
 
@@ -156,6 +158,20 @@ export class Runner {
       'failed',
       `it is saved, but the old backups could not be deleted: ${text}`,
     );
+  }
+
+  async stop(
+    host: Host,
+    view: ClusterView,
+    { operation, uid, failure }: RequestOf<'backup.stop'>,
+  ): Promise<void> {
+    const tasks = [
+      ...(['backup', 'check', 'prune'] as const).map(kind => new Task(host, kind)),
+      restoreTask(host, uid),
+    ];
+    for (const task of tasks) await task.stop(String(operation));
+    if (failure && (await this.#record(view, operation, 'failed', failure)).state === 'running')
+      throw new Error('cannot record the result');
   }
 
   /** The progress of the step that is running, or else the latest results. */

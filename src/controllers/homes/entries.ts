@@ -59,6 +59,10 @@ const areArriving = (view: ClusterView) =>
 const isOpen = (entry: Entry | undefined) => entry !== undefined && (entry.mode & 0o022) !== 0;
 
 function problemWith({ path, kind, id }: WantedFolder, entry: Entry | undefined): readonly string[] {
+  if (entry?.isCovered)
+    return [
+      `UID ${entry.uid} has mounted a file system on ${path}, which hides the folder here: run "umount -l ${path}"`,
+    ];
   if (kind === 'home' && entry && !belongsTo(entry, id)) return [foreignHomeText(path, entry.uid)];
   if (kind === 'project' && entry && !entry.isLink && (entry.gid !== id || entry.uid !== 0))
     return [`${path} does not belong to the project: as root, move the folder away`];

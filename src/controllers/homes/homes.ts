@@ -4,6 +4,8 @@ import type { Host } from '../../host/host.ts';
 import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
 import { removeServiceIp } from '../../integrations/nfs/client.ts';
 import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
+import { bytesText } from '../../model/counted.ts';
+import { shortfallOf } from '../../model/file-plan.ts';
 import {
   glusterText,
   type HomeSettings,
@@ -29,6 +31,7 @@ import type { Context } from '../../reconcile/definition.ts';
 import { CopyRole } from './copy-role.ts';
 import { detachHome } from './mount.ts';
 import { MountRole } from './mount-role.ts';
+import { planMove } from './move-plan.ts';
 import { homeRequests } from './requests.ts';
 import { sharingProblem } from './shared-path.ts';
 import { slotsOf } from './slot.ts';
@@ -127,11 +130,16 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     if ('refused' in given) return given;
     const { storage, moveFiles } = given;
     const before = settingsIn(view) ?? noStorage;
-    const able = ableMembers(view, context?.packages).length;
+    const able = ableMembers(view, context?.packages);
     const refused =
       storage === before.storage
         ? ''
-        : await refusalOf(host, view, { storage, able, counterparts, isDryRun: context?.isDryRun === true });
+        : await refusalOf(host, view, {
+            storage,
+            able: able.length,
+            counterparts,
+            isDryRun: context?.isDryRun === true,
+          });
     if (refused !== '') return { refused };
     const move = moveFiles ? moveTo(view, before, storage) : undefined;
     if (move && 'refused' in move) return move;
@@ -139,12 +147,25 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     if (before.storage === storage && before.move?.from === move?.from)
       return { settings: after, changes: [] };
     const changes = [`shared folders: ${storage} (was: ${before.storage})`];
-    if (storage === 'replicated' && able === 1)
+    if (storage === 'replicated' && able.length === 1)
       changes.push('there will be only one copy, because only one member can store it');
     if (move) changes.push('the originals of the files are kept: "clusterctl events" will say where');
     for (const { name, home } of userSettingsIn(view)?.users ?? [])
       if (!isShared(home)) changes.push(`the home of ${name} stays in ${home}`);
-    return { settings: after, changes, disruptions: disruptionsOf(view, before, after) };
+    const validated = { settings: after, changes, disruptions: disruptionsOf(view, before, after) };
+    if (move?.stage !== 'preparing' || context?.isRestored) return validated;
+    const plan = await planMove(view, counterparts, {
+      from: move.from,
+      to: storage,
+      able,
+      isRecent: !context?.isDryRun,
+    });
+    const shortfall = shortfallOf(plan);
+    if (shortfall === 0) return { ...validated, plan };
+    return {
+      refused: `there is ${bytesText(shortfall)} too little room in ${plan.target}: delete files, or choose another storage`,
+      path: ['storage'],
+    };
   },
 });
 

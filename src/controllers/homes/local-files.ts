@@ -34,6 +34,7 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
   const entries = await entriesAt(host, folders);
   const isIssued = (path: string) => {
     const entry = entries.get(path);
+    if (entry?.isCovered) return Object.values(issued).includes(basename(path));
     return entry && issued[path.startsWith(homesFolder) ? entry.uid : entry.gid] === basename(path);
   };
   const [foreign] = [...others, ...folders.filter(path => !isIssued(path))];

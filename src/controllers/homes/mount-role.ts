@@ -21,7 +21,7 @@ import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
 import { directoryHomes, peopleWithoutHome, visitorsOn } from './directory.ts';
 import { Entries } from './entries.ts';
 import { abandonFormer, checkSwitch, MountMemory, missingServer, mount, unmountHome } from './mount.ts';
-import { Mover } from './mover.ts';
+import { Mover, stopEarlierMove } from './mover.ts';
 import { growthBytes } from './quotas.ts';
 
 /** Interval between passes while all is well, and while there is a warning. */
@@ -90,6 +90,7 @@ export class MountRole implements RoleGroup {
         detail: glusterText,
         settingsVersion,
       };
+    await stopEarlierMove(host, view);
     if (move && move.stage !== 'copying')
       return await this.#beforeSwitch(host, view, wanted, move.stage === 'draining');
     if (!moveFiles) await abandonFormer(host, storage);
@@ -105,11 +106,13 @@ export class MountRole implements RoleGroup {
     );
     this.#awaitsHomes = homesWanted.length > 0;
     const warning = problems.length > 0 && { reason: 'home-unsafe', detail: problems.join('; ') };
-    if (move || moving)
-      return {
-        ...(moving ?? { state: 'starting', detail: 'waiting for the files to move' }),
-        status: { storage, ...(movedVersion !== undefined && { movedVersion }) },
+    if (move || moving) {
+      const { failedMoves, ...progress } = moving ?? {
+        state: 'starting',
+        detail: 'waiting for the files to move',
       };
+      return { ...progress, status: { storage, readyVersion: settingsVersion, movedVersion, failedMoves } };
+    }
     return {
       state: isLocal && !warning ? 'released' : 'ready',
       settingsVersion,

@@ -4,11 +4,10 @@ import { Backoff } from '../../host/backoff.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { Task } from '../../host/tasks.ts';
-import { isHere } from '../../model/drains.ts';
 import { formerFolder, mountReport, service, settingsIn } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { type InputOf, pendingSuffix } from '../../model/tasks.ts';
-import type { ClusterView } from '../../model/view.ts';
+import { type InputOf, type OutputOf, pendingSuffix } from '../../model/tasks.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { mountableOf } from './mount.ts';
 
@@ -18,7 +17,33 @@ export async function pendingFolders(host: Host): Promise<readonly string[]> {
   return names.filter(name => name.endsWith(pendingSuffix)).map(name => `${formerFolder}/${name}`);
 }
 
-type Progress = Pick<ServiceReport, 'state' | 'reason' | 'detail'>;
+/** The ID of the task has what it moves: a folder, or the version of the settings that chose this member. */
+async function attemptOf(task: Task<'move'>) {
+  const id = await task.id();
+  const [source = '', attempt = '0'] = id?.split('\n') ?? [];
+  return { id, source, attempt: Number(attempt) };
+}
+
+const isOutdated = (source: string, { settings }: ClusterView) =>
+  /^\d+$/.test(source) && Number(source) !== settings[service]?.version;
+
+/** Whether this member still copies for a move that has been turned back. */
+export async function isMovingForEarlier(host: Host, view: ClusterView): Promise<boolean> {
+  const task = new Task(host, 'move');
+  return isOutdated((await attemptOf(task)).source, view) && (await task.status()).state === 'running';
+}
+
+/** Ends that copy. It would take files out of the storage to which they are going back. @throws ServiceError */
+export async function stopEarlierMove(host: Host, view: ClusterView): Promise<void> {
+  const task = new Task(host, 'move');
+  const { id, source } = await attemptOf(task);
+  if (id && isOutdated(source, view)) await task.stop(id);
+}
+
+/** A member that has only just gone may still be moving files, or have the old storage mounted. */
+const mayBeWorking = ({ awayMs }: ViewNode) => awayMs < 120_000;
+
+type Progress = Pick<ServiceReport, 'state' | 'reason' | 'detail'> & { readonly failedMoves?: number };
 const busy = (detail: string): Progress => ({ state: 'starting', reason: '', detail });
 
 export class Mover {
@@ -38,7 +63,7 @@ export class Mover {
     const { move, storage } = settingsIn(view) ?? {};
     const { version = 0 } = view.settings[service] ?? {};
     const isChosen = move?.stage === 'copying' && move.by === view.self.id && this.movedVersion !== version;
-    const [source = '', attempt = '0'] = (await task.id())?.split('\n') ?? [];
+    const { source, attempt } = await attemptOf(task);
     const status = source === '' ? undefined : await task.status();
     if (status?.state === 'running') return busy(`moving files, ${status.text}`);
     if (status?.result) await this.#announce(view, source, status.result);
@@ -46,11 +71,17 @@ export class Mover {
     const next = folder ?? (isChosen && this.movedVersion !== version ? String(version) : undefined);
     if (next === undefined) return undefined;
     if (next === source && status?.state === 'failed' && !this.#retries.tryNow(view.wallMs))
-      return { state: 'ready', reason: 'move-failed', detail: `cannot move the files yet: ${status.text}` };
+      return {
+        state: 'ready',
+        reason: 'move-failed',
+        detail: `cannot move the files yet: ${status.text}`,
+        failedMoves: attempt,
+      };
     const isSwitching =
       move &&
       view.nodes.some(
-        each => isHere(each) && each.id !== view.self.id && mountReport(each)?.status?.storage !== storage,
+        each =>
+          mayBeWorking(each) && each.id !== view.self.id && mountReport(each)?.status?.storage !== storage,
       );
     if (isSwitching || !(await this.#hasTurn(view, folder !== undefined)))
       return busy('waiting to move files');
@@ -58,29 +89,35 @@ export class Mover {
       shared: sharedIn(view),
       source: folder ?? (await mountableOf(host, view, move?.from ?? '', false)),
     });
-    await task.ensure(`${next}\n${Number(attempt) + 1}`, input);
+    await task.ensure(`${next}\n${next === source ? attempt + 1 : 1}`, input);
     return busy('moving files');
   }
 
   /** Members take turns, because two renames onto one name would lose one of the files. */
   async #hasTurn(view: ClusterView, isLocal: boolean): Promise<boolean> {
     const earlier = view.nodes.filter(
-      each => isHere(each) && each.id !== view.self.id && (!isLocal || each.id < view.self.id),
+      each => mayBeWorking(each) && each.id !== view.self.id && (!isLocal || each.id < view.self.id),
     );
     const answers = await Promise.all(
-      earlier.map(each => this.#parts.counterparts.ask(each, 'home.hasFilesToMove', null)),
+      // One that keeps failing must not hold up the others.
+      earlier.map(
+        each =>
+          mountReport(each)?.reason !== 'move-failed' &&
+          this.#parts.counterparts.ask(each, 'home.hasFilesToMove', null),
+      ),
     );
     return answers.every(answer => answer === false);
   }
 
-  async #announce(
-    { self }: ClusterView,
-    source: string,
-    { conflicts, keptIn }: { conflicts: number; keptIn: string },
-  ) {
+  async #announce({ self }: ClusterView, source: string, { conflicts, keptIn, skipped }: OutputOf<'move'>) {
     const both =
       conflicts === 0 ? '' : ` ${conflicts} files had another version, which is now NAME.conflict-N.`;
-    const message = `${self.name} has moved files into /cluster.${both} The originals are in ${keptIn}, and can be deleted.`;
+    const left = skipped.map(({ area, entries, cause }) => `${entries} in ${area} (${cause})`).join(', ');
+    const originals =
+      left === ''
+        ? `The originals are in ${keptIn}, and can be deleted.`
+        : `The originals are in ${keptIn}. Keep them, because some entries are only there: ${left}.`;
+    const message = `${self.name} has moved files into /cluster.${both} ${originals}`;
     await this.#parts.record([
       { key: `moved ${self.name} ${source}`, event: 'home.moved', message, fields: {} },
     ]);

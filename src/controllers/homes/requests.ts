@@ -1,34 +1,76 @@
 // Measures the shared folders, and checks a copy, a disk or another storage, when the leader or an operator asks.
 
 import { CostlyAnswers } from '../../host/costly-answers.ts';
+import { spaceInHome } from '../../host/home-mount.ts';
 import { Task } from '../../host/tasks.ts';
 import { differingFiles } from '../../integrations/drbd/differences.ts';
 import { checkDisk, formatDisk, mountDisk } from '../../integrations/drbd/disk.ts';
 import { isInSync } from '../../integrations/drbd/drbd.ts';
-import { Image, imageFolder } from '../../integrations/drbd/image.ts';
+import { Image, imageFolder, spareGib } from '../../integrations/drbd/image.ts';
 import { softwareObstacle } from '../../integrations/drbd/requirements.ts';
-import type { HomeUsage } from '../../model/home.ts';
+import { surveyBudgetS, surveyTimeoutS } from '../../model/file-plan.ts';
+import { type HomeUsage, isPath, sharedFolder, storageInUse } from '../../model/home.ts';
+import { placeOn } from '../../model/placement.ts';
 import { everyCopyOf } from '../../model/state/storage.ts';
+import type { OutputOf } from '../../model/tasks.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { wantedFolders } from './entries.ts';
 import { mountableOf } from './mount.ts';
-import { pendingFolders } from './mover.ts';
-import { usageOn } from './quotas.ts';
+import { isMovingForEarlier, pendingFolders } from './mover.ts';
+import { growthBytes, usageOn } from './quotas.ts';
 import { pathProblem } from './shared-path.ts';
 import { ownCopies } from './subject.ts';
 
 /** A request to a member ends after 150 s. */
 const taskTimeoutS = 100;
+/** An NFS server that does not answer must not hold up the plan. */
+const roomTimeoutS = 30;
+/** The count of a dry run does for the change that follows it. */
+const countLifeMs = 600_000;
 
 export function homeRequests(currentView: Context['view']): RequestHandlers {
   const recent = new CostlyAnswers<HomeUsage>();
+  let counted: { version: number | undefined; atMs: number; answer: OutputOf<'survey'> } | undefined;
   const neededBytes = async () => ((await currentView()).storage.volume?.sizeGib ?? 1) * 2 ** 30;
   return {
     async 'home.usage'(host, { isRecent }) {
       const view = await currentView();
       const read = () => usageOn(host, view, wantedFolders(view));
       return await (isRecent ? recent.get('usage', read) : read());
+    },
+    async 'home.survey'(host, { isRecent }) {
+      const view = await currentView();
+      const version = view.settings.home?.version;
+      if (
+        isRecent &&
+        counted &&
+        counted.version === version &&
+        Math.abs(view.wallMs - counted.atMs) < countLifeMs
+      )
+        return counted.answer;
+      const input = {
+        folder: sharedFolder,
+        without: ['.moved-*', '.staging', '.health'],
+        staysOnDisk: false,
+        budgetS: surveyBudgetS,
+      };
+      const answer = await new Task(host, 'survey').answer(input, surveyTimeoutS.task);
+      counted = { version, atMs: view.wallMs, answer };
+      return answer;
+    },
+    async 'home.room'(host, { storage }) {
+      const view = await currentView();
+      if (storage === 'none') return (await host.roomIn('/')) ?? 0;
+      if (storage === storageInUse(view))
+        return (await spaceInHome(host)).freeBytes + (storage === 'replicated' ? growthBytes(view) : 0);
+      if (storage === 'replicated') {
+        const { disk } = placeOn(view, view.self.id);
+        await mountDisk(host, disk);
+        return (await spareGib(host, disk)) * 2 ** 30;
+      }
+      const place = isPath(storage) ? storage : await mountableOf(host, view, storage, false);
+      return await new Task(host, 'room').answer({ place }, roomTimeoutS);
     },
     async 'home.checkDisk'(host, { path }) {
       const obstacle = await softwareObstacle(host);
@@ -66,6 +108,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       const mountable = await mountableOf(host, await currentView(), request.storage, false);
       await new Task(host, 'try-mount').answer({ storage: mountable }, taskTimeoutS);
     },
-    'home.hasFilesToMove': async host => (await pendingFolders(host)).length > 0,
+    'home.hasFilesToMove': async host =>
+      (await pendingFolders(host)).length > 0 || (await isMovingForEarlier(host, await currentView())),
   };
 }

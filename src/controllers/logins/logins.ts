@@ -14,7 +14,7 @@ import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
 import { whyOccupied } from './owner.ts';
-import { isTight, keepUv, keepVariables, ScratchFolders } from './scratch.ts';
+import { keepUv, keepVariables, neededBytesOn, ScratchFolders } from './scratch.ts';
 import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
 const service = 'logins';
@@ -119,11 +119,12 @@ function cleaningGroup(trustedMs: Context['trustedMs'], folders: ScratchFolders)
       const scratch = await scratchOf(host)
         .ensure(view.wallMs)
         .catch(() => undefined);
-      if (!scratch || Math.abs(view.wallMs - cleanedAtMs) < (isTight(scratch) ? hourMs / 4 : 24 * hourMs))
-        return [];
+      if (!scratch) return [];
+      const neededBytes = await neededBytesOn(host, scratch);
+      if (Math.abs(view.wallMs - cleanedAtMs) < (neededBytes > 0 ? hourMs / 4 : 24 * hourMs)) return [];
       const nowMs = await trustedMs(host);
       if (nowMs === undefined) return [];
-      await folders.clean(host, scratch, nowMs);
+      await folders.clean(host, neededBytes, nowMs);
       cleanedAtMs = nowMs;
       return [];
     },

@@ -5,7 +5,7 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import type { Space } from '../../host/space.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { bytesText } from '../../model/counted.ts';
-import { scratchFolder } from '../../model/scratch.ts';
+import { jobScratchShare, scratchFolder } from '../../model/scratch.ts';
 
 /** btrfs keeps the rest for its own records. */
 const usableShare = 0.9;
@@ -41,6 +41,23 @@ export function limitFor(
   return (
     stepBytes * Math.max(1, Math.round((userShare * (usableShare * volumeBytes - othersBytes)) / stepBytes))
   );
+}
+
+/** Caches give way until this share of the volume is free, and each user has this much below her limit. */
+const aim = { freeShare: 0.2, headroomShare: 0.05 };
+
+/** Returns how much space the caches must give up. Nothing goes for a user who has all that SLURM offers to a job. Pure. */
+export function neededBytes(all: readonly Subvolume[], volume: Volume): number {
+  const { bytes, roomBytes } = volume;
+  const forUsers = all
+    .filter(
+      ({ id, usedBytes }) => id !== topSubvolume && usedBytes > 0 && usedBytes < jobScratchShare * bytes,
+    )
+    .map(own => {
+      const wantedBytes = Math.min(own.usedBytes + aim.headroomShare * bytes, jobScratchShare * bytes);
+      return (wantedBytes - limitFor(own, all, volume)) / userShare;
+    });
+  return Math.round(Math.max(0, aim.freeShare * bytes - roomBytes, ...forUsers));
 }
 
 /** btrfs refuses a write a little before the limit, because it counts what the write may need at worst. */

@@ -1,4 +1,5 @@
 // Gives each user a folder on this machine's own disk, points caches there, and deletes what has not been used for a month.
+
 import { basename, dirname } from 'node:path';
 import { z } from 'zod';
 import { confMark, keepFiles, sizeOf, textOf, textOrEmpty } from '../../host/file-text.ts';
@@ -8,24 +9,23 @@ import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
 import { mountedVolume, type Scratch, scratchOf } from '../../host/scratch.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { reloadSshd } from '../../host/sshd.ts';
-import { runAsUser, runUnconfined } from '../../host/systemd.ts';
+import { runUnconfined } from '../../host/systemd.ts';
+import { Task } from '../../host/tasks.ts';
 import { jobProgram } from '../../model/containers.ts';
-import {
-  cacheVariables,
-  environmentsName,
-  imagesName,
-  scratchFolder,
-  scratchReadyFile,
-  stagedName,
-  tmpdirsName,
-  uvScriptFile,
-} from '../../model/scratch.ts';
+import { cacheVariables, scratchFolder, scratchReadyFile, uvScriptFile } from '../../model/scratch.ts';
+import type { InputOf } from '../../model/tasks.ts';
 import type { User } from '../../model/users.ts';
-import { isAtLimit, isNearlyFull, keepLimitsOn, limitFor, subvolumesOn } from './scratch-limits.ts';
+import {
+  isAtLimit,
+  isNearlyFull,
+  keepLimitsOn,
+  limitFor,
+  neededBytes,
+  subvolumesOn,
+} from './scratch-limits.ts';
 
-/** Below this share of free space, the caches of users who run nothing must make room. */
-const tightShare = 0.35;
-const keptMs = 30 * 86_400_000;
+/** Longest time for cleaning all folders. */
+const cleanTimeoutS = 3 * 3600;
 
 /** Debian 13 keeps /tmp in memory, where pip's downloads would use up the share of logins. */
 const loginVariables = (user: string) => [...cacheVariables(user), ['TMPDIR', `${scratchFolder}/${user}`]];
@@ -105,12 +105,6 @@ async function mountOnThemselves(host: Host, folders: readonly string[]): Promis
 }
 
 const folderOf = (name: string) => `${scratchFolder}/${name}`;
-export const cleanScript = withVariables(readScript(new URL('./clean-scratch.sh', import.meta.url)), {
-  tmpdirs: tmpdirsName,
-  images: imagesName,
-  environments: environmentsName,
-  staged: stagedName,
-});
 const createdShape = z.record(z.string(), z.string());
 
 export class ScratchFolders {
@@ -216,30 +210,26 @@ export class ScratchFolders {
     );
   }
 
-  /** Cleans each folder with the rights of its owner, who may have been removed from the cluster. @param nowMs from `Context.trustedMs` */
-  async clean(host: Host, scratch: Scratch, nowMs: number): Promise<void> {
+  /** Cleans the folders, also those of removed users. @param nowMs from `Context.trustedMs` @throws ServiceError */
+  async clean(host: Host, neededBytes: number, nowMs: number): Promise<void> {
     const isLocal = !(await isRemote(host));
+    const folders: InputOf<'clean-scratch'>['folders'][number][] = [];
     for (const [name, { uid }] of await this.#created(host)) {
-      if (uid === 0) continue;
       // On a file server, the user's jobs on other members use the folder too.
       const isIdle =
         isLocal &&
         (await host.run('pgrep', ['--uid', String(uid)], { timeoutMs: commandTimeoutMs })).exitCode === 1;
-      const leftMs = isIdle ? 600_000 : keptMs;
-      const times = [keptMs, isTight(scratch) ? leftMs : keptMs, leftMs].map(ms =>
-        String(Math.floor((nowMs - ms) / 1000)),
-      );
-      const owner = [`--reuid=${uid}`, `--regid=${uid}`, '--clear-groups'];
-      // A user can make this fail or hang. That costs only disk space, which the health checks watch.
-      await runAsUser(host, [...owner, 'bash', '-s', folderOf(name), ...times], {
-        input: cleanScript,
-        timeoutMs: 600_000,
-      });
+      if (uid !== 0) folders.push({ path: folderOf(name), uid, isIdle });
     }
+    const input = async () => ({ folders, nowMs: Math.round(nowMs), neededBytes });
+    if (folders.length > 0)
+      await new Task(host, 'clean-scratch').ensure(String(nowMs), input, { runtimeMaxS: cleanTimeoutS });
   }
 }
 
-export const isTight = ({ roomBytes, bytes }: Scratch) => roomBytes < tightShare * bytes;
+/** How much the caches must give up now. */
+export const neededBytesOn = async (host: Host, scratch: Scratch): Promise<number> =>
+  neededBytes(scratch.volume ? await subvolumesOn(host, scratch.volume) : [], scratch);
 
 async function isRemote(host: Host): Promise<boolean> {
   const args = ['--noheadings', '--output=SOURCE', '--target', `${scratchFolder}/`];

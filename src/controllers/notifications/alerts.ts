@@ -1,5 +1,5 @@
 // Decides when the health of the cluster is worth a message. Pure.
-import type { HealthResult } from '../../reconcile/definition.ts';
+import type { DescribedProblem, ProblemCode } from '../../model/problems.ts';
 
 /** A problem must last this long, and be gone for as long. Most problems repair themselves sooner. */
 const lastingMs = 60_000;
@@ -7,8 +7,7 @@ const lastingMs = 60_000;
 const patientMs = 15 * 60_000;
 
 export interface Situation {
-  readonly checks: readonly HealthResult[];
-  readonly memberNames: readonly string[];
+  readonly problems: readonly DescribedProblem[];
   /** The problems that the lab has heard of. */
   readonly announced: readonly string[];
   readonly isRebooting: boolean;
@@ -21,27 +20,32 @@ export interface Alert {
   readonly message?: { readonly event: 'attention' | 'healthy'; readonly text: string };
 }
 
+/** A drain is somebody's decision, or has a cause that is a problem of its own. */
+const unannounced: readonly ProblemCode[] = ['member-drained', 'operation-running'];
+/** Further members with a problem in the same check are only named. */
+const textsMax = 5;
+
+/** One member stays one problem while it turns from suspect to dead. A lasting warning must not hide a failure. */
+const keyOf = ({ check, member, code }: DescribedProblem) =>
+  `${check}:${member}${code === 'role-warning' ? ':warning' : ''}`;
+
+function lineOf([check, all]: readonly [string, readonly DescribedProblem[]]): string {
+  const others = all.slice(textsMax).map(({ member }) => member);
+  const texts = all.slice(0, textsMax).map(({ text }) => text);
+  if (others.length > 0) texts.push(`also ${others.join(', ')}`);
+  return `${check}: ${texts.join('; ')}. ${all[0]?.fix}`.trim();
+}
+
 export class Alerts {
   /** Since when each problem has been new, or gone. */
   #changedAtMs = new Map<string, number>();
 
   /** Returns what to send and to remember; undefined if nothing has changed for long enough. */
-  next({ checks, memberNames, announced, isRebooting, nowMs }: Situation): Alert | undefined {
-    // A drain is somebody's decision, or has a cause with a check of its own.
-    const failing = checks.filter(
-      ({ name, state }) => name !== 'notify' && !['ok', 'running', 'draining', 'drained'].includes(state),
+  next({ problems, announced, isRebooting, nowMs }: Situation): Alert | undefined {
+    const worthy = problems.filter(
+      ({ code, check, state }) => !unannounced.includes(code) && check !== 'notify' && state !== 'running',
     );
-    // A problem is a check and a member, because its text changes while it lasts.
-    const present = new Map<string, HealthResult>(
-      failing.flatMap(check => {
-        // A lasting warning must not hide a failure.
-        const severity = check.state === 'warning' ? ':warning' : '';
-        const named = memberNames.filter(name => check.detail.split(/[^\w.-]+/).includes(name));
-        return (named.length > 0 ? named : ['']).map(
-          name => [`${check.name}:${name}${severity}`, check] as const,
-        );
-      }),
-    );
+    const present = new Map(worthy.map(each => [keyOf(each), each]));
     const changed = new Set(present.keys()).symmetricDifference(new Set(announced));
     const changeOf = (key: string) => `${present.has(key) ? 'new' : 'gone'} ${key}`;
     const sinceMs = (key: string) => this.#changedAtMs.get(changeOf(key)) ?? nowMs;
@@ -51,11 +55,11 @@ export class Alerts {
     const due = [...changed].filter(key => nowMs - sinceMs(key) >= (isExpected(key) ? patientMs : lastingMs));
     const left = announced.filter(key => !due.includes(key));
     if (due.some(key => present.has(key))) {
-      const fresh = new Set([...changed].flatMap(key => present.get(key) ?? []));
-      const text = [
-        'The cluster needs attention.',
-        ...[...fresh].map(({ name, detail, fix }) => `${name}: ${detail}. ${fix}`.trim()),
-      ].join('\n');
+      const fresh = Map.groupBy(
+        worthy.filter(each => changed.has(keyOf(each))),
+        ({ check }) => check,
+      );
+      const text = ['The cluster needs attention.', ...[...fresh].map(lineOf)].join('\n');
       return { announced: [...new Set([...left, ...present.keys()])], message: { event: 'attention', text } };
     }
     if (due.length === 0 || (left.length === 0 && present.size > 0)) return undefined;

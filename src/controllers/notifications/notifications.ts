@@ -47,7 +47,7 @@ async function send(host: Host, view: ClusterView, message: Omit<Message, 'clust
   await post(host, address, format, { cluster: view.clusterName, ...message });
 }
 
-type Parts = Pick<Context, 'view' | 'health' | 'leader' | 'record'>;
+type Parts = Pick<Context, 'view' | 'problems' | 'leader' | 'record'>;
 
 export function notificationsController(parts: Parts) {
   return {
@@ -88,14 +88,15 @@ function sendingGroup(parts: Parts): RoleGroup {
 }
 
 /** The leader speaks for the cluster. Without a leader, the first voter that is left does. What was said is in the cluster state. */
-function healthSender({ health, leader, record }: Parts) {
+function healthSender({ problems, leader, record }: Parts) {
   let alerts = new Alerts();
   /** What this member has announced, while that is not in the cluster state yet. */
   let unsaved: readonly string[] | undefined;
   const save = async () => {
     if (!unsaved || (await leader()) === '') return;
-    const problems = unsaved.join(' ');
-    if (await record([{ key: 'announced', event: '', message: problems, fields: {} }])) unsaved = undefined;
+    const fields = Object.fromEntries(unsaved.map(key => [key, 1]));
+    if (await record([{ key: 'announced', event: '', message: unsaved.join(' '), fields }]))
+      unsaved = undefined;
   };
   return async (host: Host, view: ClusterView) => {
     await save();
@@ -106,10 +107,9 @@ function healthSender({ health, leader, record }: Parts) {
       return;
     }
     const alert = alerts.next({
-      checks: await health(),
-      memberNames: view.nodes.map(({ name }) => name),
+      problems: await problems(),
       announced:
-        unsaved ?? view.serviceRecords.find(each => each.service === service)?.message.match(/\S+/g) ?? [],
+        unsaved ?? Object.keys(view.serviceRecords.find(each => each.service === service)?.fields ?? {}),
       isRebooting: rebootsIn(view).some(each => ['reboot', 'check'].includes(stepOf(each))),
       nowMs: view.wallMs,
     });

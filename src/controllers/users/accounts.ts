@@ -1,5 +1,6 @@
 // Creates, updates and deletes ClusterOS accounts on this machine. Touches another account only if it is that of a cluster user
 // (adoption.ts), because it might be managed by an administrator or a directory service such as LDAP.
+
 import { idsOf, localEntries } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { messageOf } from '../../model/service-error.ts';
@@ -7,6 +8,7 @@ import type { User, UserSettings } from '../../model/users.ts';
 import { releaseAdopted, updateAdopted } from './adoption.ts';
 import { processEndMs } from './limits.ts';
 import { type Adoption, readRecord, runAccountTool as run } from './record.ts';
+import { beyondOwnRange } from './reserved-ids.ts';
 
 /** Names of the groups that have the same ID on all machines, such as `video` (Debian policy, 9.2.2). */
 export async function systemGroups(host: Host): Promise<readonly string[]> {
@@ -128,7 +130,7 @@ async function createUser(host: Host, { name, uid, home, shell }: User): Promise
   const options = ['--uid', String(uid), '--gid', name, '--no-create-home', '--home-dir', home];
   try {
     // Without PAM, sshd refuses even the keys of an account whose password is the default, "!".
-    await run(host, 'useradd', [...options, '--password', '*', '--shell', shell, name]);
+    await run(host, 'useradd', [...options, ...beyondOwnRange, '--password', '*', '--shell', shell, name]);
   } catch (error) {
     if (gid === undefined && !(await localUser(host, name))) await run(host, 'groupdel', [name]);
     throw error;

@@ -1,14 +1,21 @@
 // Adopts the account of a cluster user that this machine had before. It keeps its password and its own groups, and is never deleted.
+
 import { accountsOn, entriesOf, localEntries } from '../../host/getent.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { placesOf } from '../../host/renumber.ts';
 import { hasDesktop, runAsUser } from '../../host/systemd.ts';
 import { Task } from '../../host/tasks.ts';
+import { planRenumbering, type Renumbering, renumberingText } from '../../model/accounts.ts';
+import { isHere } from '../../model/drains.ts';
+import { type FilePlan, type Place, surveyBudgetS, surveyTimeoutS } from '../../model/file-plan.ts';
 import { isShared } from '../../model/home.ts';
 import { isPublicKey } from '../../model/public-key.ts';
+import type { InputOf } from '../../model/tasks.ts';
 import { settingsIn, type User } from '../../model/users.ts';
-import type { RequestHandlers } from '../../reconcile/counterparts.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { Counterparts, RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { type Adoption, readRecord, runAccountTool } from './record.ts';
 
@@ -90,22 +97,113 @@ export function adoptionRequests(listFile: string, currentView: Context['view'])
         keepsHome: await keepsOwnHome(host, name),
       };
     },
-    async 'users.copyHome'(host, { name, id }) {
-      const view = await currentView();
-      const user = settingsIn(view)?.users.find(each => each.name === name);
-      const account = await formerAccount(host, listFile, name);
-      if (!user || !account || !isShared(user.home) || isShared(account.home))
-        throw new Error(`${name} has no former home on this member`);
-      if (account.uid !== user.uid)
-        throw new Error(`${name} does not have her new UID yet: run "clusterctl status"`);
-      if (!(await host.which('rsync')))
-        throw new Error('rsync is not installed: run "clusterctl package add rsync"');
-      return await new Task(host, 'copy-home', `copy-home-${user.uid}`).ensure(id, async () => ({
-        shared: sharedIn(view),
-        account: { uid: user.uid, gids: [account.gid] },
-        from: account.home,
-        to: user.home,
-      }));
+    async 'users.planRenumbering'(host, { counts, ...user }) {
+      const { name } = (await currentView()).self;
+      const changes = await renumberingsOn(host, name, [user]);
+      return { changes, places: counts ? await placesOf(host, changes, name) : [] };
     },
+    async 'users.planCopy'(host, { name }) {
+      const input = await copyOf(host, await currentView(), listFile, name);
+      const search = { folder: input.from, without: ['.cache'], staysOnDisk: true, budgetS: surveyBudgetS };
+      const target = await new Task(host, 'plan-copy').answer(input, briefTaskS);
+      const roomBytes = await new Task(host, 'room').answer({ place: input.to }, briefTaskS);
+      const { tooLong, ...amount } = await new Task(host, 'survey').answer(search, surveyTimeoutS.task);
+      const { member, from: path } = input;
+      const skipped = tooLong.map(each => ({ ...each, member, effect: 'skip' as const }));
+      return {
+        places: [{ ...amount, member, path, effect: 'copy' as const }, ...skipped],
+        target,
+        roomBytes,
+      };
+    },
+    async 'users.copyHome'(host, { name, id }) {
+      const input = await copyOf(host, await currentView(), listFile, name);
+      return await new Task(host, 'copy-home', `copy-home-${input.account.uid}`).ensure(
+        id,
+        async () => input,
+      );
+    },
+  };
+}
+
+/** Three tasks must fit into one request. */
+const briefTaskS = 25;
+
+/** @throws Error if her former home cannot be copied now */
+async function copyOf(
+  host: Host,
+  view: ClusterView,
+  listFile: string,
+  name: string,
+): Promise<InputOf<'copy-home'>> {
+  const user = settingsIn(view)?.users.find(each => each.name === name);
+  const account = await formerAccount(host, listFile, name);
+  if (!user || !account || !isShared(user.home) || isShared(account.home))
+    throw new Error(`${name} has no former home on this member`);
+  if (account.uid !== user.uid)
+    throw new Error(`${name} does not have her new UID yet: run "clusterctl status"`);
+  if (!(await host.which('rsync')))
+    throw new Error('rsync is not installed: run "clusterctl package add rsync"');
+  const from = account.home;
+  return {
+    shared: sharedIn(view),
+    account: { uid: user.uid, gids: [account.gid] },
+    member: view.self.name,
+    from,
+    to: user.home,
+  };
+}
+
+type Willing = Pick<User, 'name' | 'uid'> & { readonly renumberIn?: readonly string[] | undefined };
+
+/** The changes that give these users their UID on this member. @throws ServiceError */
+export async function renumberingsOn(
+  host: Host,
+  member: string,
+  users: readonly Willing[],
+): Promise<readonly Renumbering[]> {
+  const accounts = await accountsOn(
+    host,
+    users.map(({ uid }) => String(uid)),
+  );
+  return users.flatMap(user => {
+    const { changes, fixed } = planRenumbering(accounts, [user]);
+    // Nobody has agreed to a change of the account that has the ID now, so that is only reported.
+    if (fixed.length > 0 || changes.some(({ name }) => name !== user.name)) return [];
+    const also = (user.renumberIn ?? [])
+      .filter(each => each.startsWith(`${member}:`))
+      .map(each => each.slice(member.length + 1));
+    return changes.map(each => ({ ...each, also }));
+  });
+}
+
+/** Asks the members what would change there. One that does not answer appears with files that could not be counted. */
+export async function planRenumberings(
+  { nodes }: ClusterView,
+  counterparts: Counterparts,
+  { users, counts }: { readonly users: readonly Willing[]; readonly counts: boolean },
+): Promise<{ readonly disruptions: readonly string[]; readonly plan: FilePlan }> {
+  const asked = users.flatMap(({ name, uid, renumberIn = [] }) =>
+    nodes.map(async node => {
+      const request = { name, uid, renumberIn, counts };
+      const answer = isHere(node)
+        ? await counterparts.ask(node, 'users.planRenumbering', request, 1000 * surveyTimeoutS.request)
+        : undefined;
+      const unknown: Place = {
+        member: node.name,
+        path: `~${name}`,
+        effect: 'reown',
+        files: 0,
+        bytes: 0,
+        isComplete: false,
+      };
+      const { changes = [], places = [unknown] } = answer ?? {};
+      return { texts: changes.map(each => `${renumberingText(each)} of ${node.name}`), places };
+    }),
+  );
+  const answers = await Promise.all(asked);
+  return {
+    disruptions: answers.flatMap(({ texts }) => texts),
+    plan: { places: answers.flatMap(({ places }) => places), target: '' },
   };
 }

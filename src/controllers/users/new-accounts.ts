@@ -5,6 +5,7 @@ import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { firstUserId } from '../../host/limits.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
+import { placeholderFor } from '../../model/accounts.ts';
 import { foreignHomeText } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import { isPublicKey } from '../../model/public-key.ts';
@@ -110,7 +111,11 @@ async function accountRefusal(host: Host, { name, uid }: User, before: UserSetti
   // A restore may replace an account of the cluster.
   const [other] =
     accounts.find(
-      ([its, , id]) => its !== name && Number(id) === uid && !before.users.some(each => each.name === its),
+      ([its, , id]) =>
+        its !== name &&
+        its !== placeholderFor(uid) &&
+        Number(id) === uid &&
+        !before.users.some(each => each.name === its),
     ) ?? [];
   return other === undefined
     ? ''

@@ -1,13 +1,12 @@
 // The users controller: gives every member the same accounts, groups, SSH keys and home folders.
 
 import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
-import { accountsOn, withTheirId } from '../../host/getent.ts';
+import { withTheirId } from '../../host/getent.ts';
 import { isMounted } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { entriesAt } from '../../host/owners.ts';
 import { advancePlan, savePlan } from '../../host/renumber.ts';
 import { queuedJobs } from '../../integrations/slurm/controller/submitters.ts';
-import { planRenumbering } from '../../model/accounts.ts';
 import { counted } from '../../model/counted.ts';
 import { isShared, projectsFolder, storageInUse } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
@@ -31,9 +30,10 @@ import type { Controller, SettingsValidator } from '../../reconcile/controller.t
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import { matchAccounts, systemGroups } from './accounts.ts';
-import { adoptionRequests } from './adoption.ts';
+import { adoptionRequests, planRenumberings, renumberingsOn } from './adoption.ts';
 import { matchHomes } from './homes.ts';
 import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
+import { dropPlaceholders, keepPlaceholders, reserveRange } from './reserved-ids.ts';
 import { loginProblems, matchSshKeys, removeSshKeys, sshdFiles, withSshKeys } from './ssh-keys.ts';
 
 const service = 'users';
@@ -44,13 +44,17 @@ const accountsRestMs = 120_000;
 const accountFiles = async (host: Host) =>
   `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}${await sshdFiles(host)}`;
 
-export function usersController({ configDir, view: currentView }: Pick<Context, 'configDir' | 'view'>) {
+export function usersController({
+  configDir,
+  view: currentView,
+  counterparts,
+}: Pick<Context, 'configDir' | 'view' | 'counterparts'>) {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
   const listFile = `${configDir}/accounts.json`;
   return {
     name: service,
-    settings,
+    settings: settingsValidator(counterparts),
     requests: adoptionRequests(listFile, currentView),
     async withdraw(host) {
       await markVerified(host, []);
@@ -58,6 +62,8 @@ export function usersController({ configDir, view: currentView }: Pick<Context, 
       if (await textOf(host, listFile)) await matchSudo(host, []);
       const problems = await matchAccounts(host, listFile, noUsers);
       if (problems.length > 0) throw new Error(problems.join('; '));
+      await dropPlaceholders(host, noUsers);
+      await reserveRange(host, false);
       return '';
     },
     roleGroups: [
@@ -71,7 +77,7 @@ export function usersController({ configDir, view: currentView }: Pick<Context, 
   } satisfies Controller;
 }
 
-const settings: SettingsValidator = {
+const settingsValidator = (counterparts: Context['counterparts']): SettingsValidator => ({
   onEveryMember: true,
   async validate(host, view, wanted, context) {
     const decided = view.settings[service];
@@ -87,13 +93,22 @@ const settings: SettingsValidator = {
       })));
     if (refusal) return refusal;
     const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
+    const { disruptions, plan } = await planRenumberings(view, counterparts, {
+      users: context?.isRestored
+        ? []
+        : after.users.filter(
+            user => user.renumber && !before.users.some(each => each.renumber && each.uid === user.uid),
+          ),
+      counts: context?.isDryRun === true,
+    });
     return {
       settings: { ...after },
       changes,
-      disruptions: [...(await removalsIn(host, before, after)), ...takenIds(before, after)],
+      disruptions: [...(await removalsIn(host, before, after)), ...takenIds(before, after), ...disruptions],
+      ...(plan.places.length > 0 && { plan }),
     };
   },
-};
+});
 
 async function removalsIn(host: Host, before: UserSettings, after: UserSettings): Promise<readonly string[]> {
   const removes = before.users.some(({ name }) => !after.users.some(each => each.name === name));
@@ -121,25 +136,19 @@ async function markVerified(host: Host, users: readonly User[]): Promise<void> {
 }
 
 /** Gives the users who have agreed to it their UID. Resolves with what that waits for; empty if nothing. @throws Error */
-async function renumber(host: Host, users: readonly User[], planFile: string): Promise<string> {
+async function renumber(
+  host: Host,
+  member: string,
+  users: readonly User[],
+  planFile: string,
+): Promise<string> {
   const willing = users.filter(user => user.renumber);
-  const waiting = await advancePlan(host, planFile);
-  if (waiting !== '' || willing.length === 0) return waiting;
-  const accounts = await accountsOn(
-    host,
-    willing.map(({ uid }) => String(uid)),
-  );
-  // Nobody has agreed to a change of the account that has the ID now, so that is only reported.
-  const plans = willing.map(user => ({ user, ...planRenumbering(accounts, [user]) }));
-  const own = plans.filter(
-    ({ user, changes, fixed }) => fixed.length === 0 && changes.every(({ name }) => name === user.name),
-  );
-  await savePlan(
-    host,
-    planFile,
-    own.flatMap(({ changes }) => changes),
-  );
-  return await advancePlan(host, planFile);
+  let waiting = await advancePlan(host, planFile);
+  if (!waiting && willing.length > 0) {
+    await savePlan(host, planFile, await renumberingsOn(host, member, willing));
+    waiting = await advancePlan(host, planFile);
+  }
+  return [waiting?.text, waiting?.progress].filter(Boolean).join(': ');
 }
 
 /** The accounts have no password, so sudo must not ask for one. */
@@ -170,7 +179,9 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
   await matchSshKeys(host, await withSshKeys(host, await present())).catch(() => {});
   const problems: string[] = [];
   const noted = (error: unknown) => void problems.push(messageOf(error));
-  const renumbering = (await renumber(host, wanted.users, planFile).catch(noted)) ?? '';
+  await reserveRange(host, true).catch(noted);
+  await dropPlaceholders(host, wanted).catch(noted);
+  const renumbering = (await renumber(host, view.self.name, wanted.users, planFile).catch(noted)) ?? '';
   const folders = new Set([
     ...wanted.projects.map(({ name }) => `${projectsFolder}/${name}`),
     ...wanted.users.map(({ home }) => home).filter(isShared),
@@ -184,6 +195,7 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
     renumber: user.renumber && renumbering !== '',
   }));
   problems.push(...(await matchAccounts(host, listFile, { ...wanted, users: all }, hasHome)));
+  const clashes = (await keepPlaceholders(host, wanted).catch(noted)) ?? [];
   const users = await present();
   await markVerified(host, users);
   await matchSudo(host, users);
@@ -194,7 +206,7 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
     !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
   await matchSshKeys(host, users.filter(mayLogIn));
   const lacksFolders = homes.missing.length > 0 || (entries?.size ?? -1) < folders.size;
-  return { users, problems: [...problems, ...homes.problems], renumbering, lacksFolders };
+  return { users, problems: [...problems, ...homes.problems], renumbering, lacksFolders, clashes };
 }
 
 async function pass(host: Host, view: ClusterView, files: Files): Promise<readonly ServiceReport[]> {
@@ -213,13 +225,14 @@ async function pass(host: Host, view: ClusterView, files: Files): Promise<readon
       'the user settings were written by a newer version of ClusterOS: upgrade ClusterOS on this member',
     );
   try {
-    const { users, problems, renumbering, lacksFolders } = await matchAll(host, view, wanted, files);
+    const { users, problems, renumbering, lacksFolders, clashes } = await matchAll(host, view, wanted, files);
     if (problems.length > 0) return failing('accounts-differ', problems.join('; '));
     if (renumbering !== '') return report({ state: 'starting', step: 'accounts', detail: renumbering });
     if (lacksFolders)
       return report({ state: 'starting', step: 'home', detail: 'waiting for the folders in /cluster' });
     const refusals = await loginProblems(host, users);
-    if (refusals.length === 0) return report({ settingsVersion: decided.version });
+    const warning = clashes.length > 0 && { reason: 'id-reused', detail: clashes.join('; ') };
+    if (refusals.length === 0) return report({ settingsVersion: decided.version, ...warning });
     // Waiting does not help, so the command that has added the user ends at once.
     return report({
       reason: 'login-refused',

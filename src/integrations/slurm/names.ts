@@ -32,6 +32,8 @@ export const files = {
   cgroupConf: '/etc/slurm/cgroup.conf',
   /** Script that runs as root before each job. */
   prolog: '/etc/slurm/clusteros-prolog',
+  /** Exists if the Prolog has refused a job because of its user or group. */
+  refusalMark: '/run/clusteros-job-refused',
   /** Script that runs as root after each job. */
   epilog: '/etc/slurm/clusteros-epilog',
   /** Script that runs before each task of a job. */

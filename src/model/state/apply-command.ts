@@ -1,7 +1,7 @@
 // Applies Raft log commands to the cluster state. The same entries produce the same state on every node, regardless of its hardware, clock
 // or software version.
 
-import { endedOperationsMax, nodeNameLengthMax, runsMax, serviceRecordsMax } from '../limits.ts';
+import { nodeNameLengthMax, runsMax, serviceRecordsMax } from '../limits.ts';
 import { memberSettingsIn, tagProblem, tagsIn } from '../members.ts';
 import type { Operation } from '../operations.ts';
 import { stepIndexOf } from '../operations.ts';
@@ -10,6 +10,7 @@ import type { Assignment, ClusterState, SavedRecord } from './cluster-state.ts';
 import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
 import { addReason, advanceDrain, liftReasons } from './drains.ts';
 import { withAction, withEvents } from './history.ts';
+import { advanceOperation, endOperations, openOperation, stopOperation } from './operations.ts';
 import { renameNode } from './rename.ts';
 import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
 import { changeStorage, emptyStorage } from './storage.ts';
@@ -97,6 +98,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return openOperation(state, command, index);
     case 'advance-operation':
       return advanceOperation(state, command);
+    case 'stop-operation':
+      return stopOperation(state, command);
     case 'change-storage': {
       const storage = changeStorage(state.storage ?? emptyStorage, command, index);
       return typeof storage === 'string' ? storage : { storage };
@@ -117,7 +120,7 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
 }
 
 /**
- * Admits a node under its requested name, or under a similar name if that name is taken. If the new node replaces an old one, it can take
+ * Admits a node under its requested name, or under a similar name if that name is taken. If the new node replaces an old one, it takes
  * the old node's name.
  */
 function admitNode(
@@ -134,7 +137,9 @@ function admitNode(
   const removal = replaces === undefined ? {} : removeNode({ ...state, nodes }, replaces, index, lastMs);
   const change = typeof removal === 'string' ? {} : removal;
   const { [id]: _itself, ...others } = change.nodes ?? nodes;
-  const name = freeName(others, nodeNameFrom(wanted));
+  // The configuration has the member's tags under this name, whatever the machine calls itself.
+  const former = replaces !== undefined && typeof removal !== 'string' ? state.nodes[replaces] : undefined;
+  const name = former?.name ?? freeName(others, nodeNameFrom(wanted));
   const approval = { ...state.approval, nodes: state.approval.nodes.filter(each => each !== id) };
   const members = memberSettingsIn(state);
   const decided = tagsIn(state, name);
@@ -144,7 +149,12 @@ function admitNode(
   const settings = takesTags
     ? withSections(state, { members: { ...members, [name]: { tags: merged } } }, index)
     : state.settings;
-  return { ...change, approval, settings, nodes: { ...others, [id]: { id, name, admittedAt: index } } };
+  return {
+    ...change,
+    approval,
+    settings,
+    nodes: { ...others, [id]: { ...former, id, name, admittedAt: index } },
+  };
 }
 
 function freeName(nodes: ClusterState['nodes'], wanted: string): string {
@@ -152,20 +162,6 @@ function freeName(nodes: ClusterState['nodes'], wanted: string): string {
   let name = wanted;
   for (let n = 2; taken.has(name); n++) name = `${wanted.slice(0, nodeNameLengthMax - 6)}-${n}`;
   return name;
-}
-
-/** Marks running operations that match `isAffected` as failed. */
-function endOperations(
-  { operations }: ClusterState,
-  isAffected: (operation: Operation) => boolean,
-  reason: string,
-  closedAtMs: number,
-): readonly Operation[] {
-  return operations.map(each =>
-    isAffected(each) && each.outcome === 'running'
-      ? { ...each, outcome: 'failed', reason, closedAtMs }
-      : each,
-  );
 }
 
 /** Removes a node and its role assignments. The last node cannot be removed, because a cluster without nodes cannot commit anything. */
@@ -176,10 +172,10 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
   const { [id]: _override, ...overrides } = state.voting.overrides;
   const { [id]: _drain, ...drains } = state.drains;
   const isAffected = (each: { readonly node: string }) => each.node === id;
-  // The removal itself still has to replace the keys.
+  // The removal itself still has to replace the keys. The other two only began on this member.
   const operations = endOperations(
     state,
-    each => isAffected(each) && each.kind !== 'remove',
+    each => isAffected(each) && !['remove', 'move-storage', 'restore'].includes(each.kind),
     'node-removed',
     atMs,
   );
@@ -323,47 +319,6 @@ function forgetService(
     vacant: [...state.vacant.filter(each => !isTaken(each)), ...exclusives],
     forgotten: { ...state.forgotten, [service]: index },
   };
-}
-
-function openOperation(state: ClusterState, command: CommandOf<'open-operation'>, index: number): Change {
-  const { kind: _kind, operation: kind, steps, atMs, ...subject } = command;
-  const { node, token, role } = subject;
-  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
-  const isSame = (each: Operation) =>
-    each.outcome === 'running' &&
-    each.kind === kind &&
-    each.token === token &&
-    each.node === node &&
-    each.role === role &&
-    (kind !== 'recover' || JSON.stringify(each.spec) === JSON.stringify(subject.spec));
-  if (state.operations.some(isSame)) return 'already-running';
-  const operation: Operation = {
-    ...subject,
-    id: index,
-    kind,
-    steps: steps.map(name => ({ name, state: 'pending', detail: '' })),
-    outcome: 'running',
-    reason: '',
-    openedAtMs: atMs,
-    closedAtMs: 0,
-  };
-  return { operations: keepRecent([...state.operations, operation]) };
-}
-
-function keepRecent(operations: readonly Operation[]): readonly Operation[] {
-  const ended = operations.filter(operation => operation.outcome !== 'running');
-  const dropped = new Set(ended.slice(0, Math.max(0, ended.length - endedOperationsMax)));
-  return dropped.size === 0 ? operations : operations.filter(operation => !dropped.has(operation));
-}
-
-function advanceOperation(state: ClusterState, command: CommandOf<'advance-operation'>): Change {
-  const operation = state.operations.find(({ id }) => id === command.id);
-  if (!operation) return 'unknown-operation';
-  if (operation.outcome !== 'running') return 'already-ended';
-  const { steps, outcome, reason } = command;
-  const closedAtMs = outcome === 'running' ? 0 : command.atMs;
-  const advanced: Operation = { ...operation, steps, outcome, reason, closedAtMs };
-  return { operations: state.operations.map(each => (each === operation ? advanced : each)) };
 }
 
 /** Saves service records. A new record replaces any earlier record with the same service and key. */

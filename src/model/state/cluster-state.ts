@@ -111,6 +111,7 @@ export interface HistoryEntry {
   /** Name of the affected member; empty if there is none. */
   readonly member: string;
   readonly message: string;
+  readonly service?: string;
   /** The operator; empty for events that the leader observed. */
   readonly by: string;
 }

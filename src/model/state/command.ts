@@ -119,16 +119,20 @@ const commands = {
       node: text,
       token: count,
       steps: texts,
+      members: texts.exactOptional(),
       atMs: count,
     })
     .refine(({ operation, spec }) => hasSpecOf(operation, spec)),
   'advance-operation': z.object({
     id: count,
     steps: z.array(step).readonly(),
+    members: texts.exactOptional(),
     outcome,
     reason: text,
     atMs: count,
   }),
+  /** An operator cancels an operation, or the leader gives it up. */
+  'stop-operation': z.object({ id: count, reason: text.min(1), detail: text, atMs: count }),
 };
 
 type Commands = typeof commands;
@@ -162,6 +166,7 @@ const operatorCommandKinds = [
   'configure',
   'forget-service',
   'open-operation',
+  'stop-operation',
   'save-records',
   'change-storage',
   'replace-cluster-key',

@@ -33,8 +33,9 @@ export function addReason(state: ClusterState, command: CommandOf<'drain'>, inde
 export function liftReasons(state: ClusterState, { node, owner }: CommandOf<'resume'>): Change {
   const { [node]: former, ...drains } = state.drains;
   if (!former || !Object.hasOwn(state.drains, node)) return 'not-drained';
-  if (owner === undefined) return { drains };
-  const reasons = Object.fromEntries(Object.entries(reasonsOf(former)).filter(([each]) => each !== owner));
+  // Not even an operator can let jobs start while the homes are in transit.
+  const stays = (each: string) => (owner === undefined ? each === 'home' : each !== owner);
+  const reasons = Object.fromEntries(Object.entries(reasonsOf(former)).filter(([each]) => stays(each)));
   if (Object.keys(reasons).length === 0) return { drains };
   const requeueAtMs = evacuates(reasons) ? former.requeueAtMs : 0;
   return withDrain(state, node, { ...former, reason: summaryOf(reasons), reasons, requeueAtMs });

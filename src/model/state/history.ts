@@ -91,6 +91,8 @@ function actionText(command: Command, member: string): string {
         join: '',
         leave: '',
       }[command.operation];
+    case 'stop-operation':
+      return `cancelled operation ${command.id}`;
     case 'run':
       return `ran as root on ${member}: ${JSON.stringify(command.run.script)}`;
     case 'start-upgrade':

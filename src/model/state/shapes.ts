@@ -44,6 +44,8 @@ export const recordedEvent = z.object({
   level: z.enum(['info', 'warn', 'error']),
   member: text,
   message: text,
+  /** The service that the event is about, if any. */
+  service: text.exactOptional(),
 });
 /** A shell command that an administrator wants `nodes` to run as root. */
 export const run = z.object({

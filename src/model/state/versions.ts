@@ -11,6 +11,7 @@ export function versionNeeded(command: Command): number {
     case 'admit':
     case 'advance-drain':
     case 'advance-operation':
+    case 'stop-operation':
     case 'advance-upgrade':
     case 'approve':
     case 'assign':

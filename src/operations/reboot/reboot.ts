@@ -2,6 +2,7 @@
 
 import { disruptions, type Services } from '../../model/availability.ts';
 import { checksRole, passesChecks } from '../../model/checks.ts';
+import { conflictText, upgradeTurn, userOfUptime } from '../../model/claims.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasJoined, reportOf } from '../../model/joins.ts';
 import type { OperationView, Reboot, RebootStep, SpecOf } from '../../model/operations.ts';
@@ -69,12 +70,14 @@ function givingUp(
 
 /** Whether an upgrade may restart the node's daemons at any moment. */
 export const isBeingUpgraded = ({ upgrade }: ClusterView, { id }: ViewNode): boolean =>
-  ['evacuate', 'install', 'reboot', 'check', 'confirm'].includes(upgrade?.members[id]?.step ?? '');
+  upgradeTurn.includes(upgrade?.members[id]?.step ?? '');
 
 /** Returns why the node must not reboot now; empty if it may. */
 export function obstacleTo(view: ClusterView, services: Services, operation: Reboot, node: ViewNode) {
   if (!isHere(node)) return `${node.name} is offline`;
   if (operation.spec.force) return '';
+  const user = userOfUptime(view, node.id);
+  if (user) return conflictText(user);
   const upgrading = view.nodes.find(each => each.id !== node.id && isBeingUpgraded(view, each));
   if (upgrading) return `${upgrading.name} is being upgraded`;
   return oneLine(

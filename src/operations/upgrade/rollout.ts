@@ -1,6 +1,7 @@
 // Runs on the leader, and moves the members through an upgrade one at a time (README.md). Pure.
 
 import { disruptions, type Services, workLeft } from '../../model/availability.ts';
+import { conflictText, userOfUptime } from '../../model/claims.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { rebootsIn } from '../../model/operations.ts';
 import type { Condition } from '../../model/report.ts';
@@ -143,6 +144,8 @@ class Rollout {
     if (!isHere(member.node)) return 'offline';
     const reboot = rebootsIn(this.#view).find(({ steps }) => steps[0]?.state === 'done');
     if (reboot) return 'waiting for a reboot that an operator has requested';
+    const user = userOfUptime(this.#view, member.node.id);
+    if (user) return conflictText(user);
     return passingDisruptions(this.#view, this.#services, member.node)[0]?.text ?? '';
   }
 

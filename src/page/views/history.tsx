@@ -9,12 +9,12 @@ const milestones = /^(cluster\.(founded|recovered)|node\.|upgrade\.|job\.|home\.
 /** Also keeps the event that ends each problem. */
 function notable(events: readonly Event__Output[]): readonly Event__Output[] {
   const troubled = new Set<string>();
-  return events.filter(({ event, level, member, message, by }, at) => {
+  return events.filter(({ event, level, member, fields, by }, at) => {
     // The cluster reports the effect of an operator's command too.
     if (/^node\.(drained|resumed)/.test(event) && events[at - 1]?.by && events[at - 1]?.member === member)
       return false;
     const subject = event.startsWith('service.')
-      ? message.split(' is ')[0]
+      ? `${fields.service} ${member}`
       : event.startsWith('member.')
         ? member
         : undefined;

@@ -85,7 +85,7 @@ async function newCluster() {
       }),
     add: (name: string, uid?: number) =>
       addUser(admin, {
-        user: { name, groups: [], sshKeys: [], ...(uid && { uid }) },
+        user: { name, groups: [], sshKeys: [], renumberIn: [], ...(uid && { uid }) },
         dryRun: false,
         force: false,
       }),

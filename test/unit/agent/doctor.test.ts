@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { chmod, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { AgentInputs } from '../../../src/agent/doctor/cluster-checks.ts';
 import { diagnose } from '../../../src/agent/doctor/doctor.ts';
 import { broken, type Finding, note, ok, skipped } from '../../../src/agent/doctor/finding.ts';
+import type { HealthSource } from '../../../src/agent/health/checks.ts';
 import { AdminError } from '../../../src/api/admin-client.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
@@ -24,7 +24,14 @@ const member = (name: string, state = 'alive', reports: readonly Report[] = []) 
     detail: '',
     ...each,
   }));
-  return { id: `id-${name}`, name, address: '100.64.0.2:7500', state, services } as unknown as Member__Output;
+  return {
+    id: `id-${name}`,
+    name,
+    address: '100.64.0.2:7500',
+    state,
+    services,
+    problems: [],
+  } as unknown as Member__Output;
 };
 
 /** A healthy machine. `members` starts with the machine itself. */
@@ -62,13 +69,21 @@ async function findingsOf(machine: Machine): Promise<readonly Finding[]> {
   };
   const agent = {
     getStatus: () =>
-      answer({ id: 'id-atlas', name: 'atlas', version: '0.1.0', address: '100.64.0.1:7443', waitingFor: '' }),
+      answer({
+        id: 'id-atlas',
+        name: 'atlas',
+        version: '0.1.0',
+        address: '100.64.0.1:7443',
+        waitingFor: '',
+        otherClusters: [],
+      }),
+    listOperations: () => answer({ operations: [] }),
     listMembers: () => answer({ members }),
     getLeader: async () => {
       if (!leads) throw new AdminError('unavailable', 'the cluster has no leader', 'no-quorum');
-      return { name: 'atlas', term: 3 };
+      return { name: 'atlas', term: 3, confirmed: true };
     },
-  } as unknown as AgentInputs;
+  } as unknown as HealthSource;
   const looks = {
     host,
     clusterKeyFile: keyFile,
@@ -192,12 +207,12 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
       reason: 'munged-missing',
       detail: 'munged is not installed: run "apt-get install munge"',
     }),
-    /^munge: worker: munged is not installed \(munged-missing\): run "apt-get install munge"/,
+    /^munge: worker: munged is not installed: run "apt-get install munge" \(munged-missing\)/,
   ],
   [
     'slurmd does not start',
     failingService({ step: 'slurmd', reason: 'port-in-use', detail: 'it is taken: end it ("ss -ltnp")' }),
-    /^slurm: worker: it is taken \(port-in-use\): end it/,
+    /^slurm: worker: it is taken: end it .*\(port-in-use\): run "clusterctl service show slurm"/,
   ],
 ];
 
@@ -333,10 +348,13 @@ test('the doctor reports the state of all Kubernetes roles', async t => {
   for (const [reports, expected] of [
     [[{ role: 'coordinator' }, { role: 'server' }], ok('k3s', 'coordinator ready, server ready')],
     [[{ state: 'absent', detail: absent }], skipped('k3s', absent)],
-    [[failing], broken('k3s', 'agent: no default routes (no-default-route)', 'add one')],
     [
-      [{ ...failing, reason: 'port-in-use', detail: 'k3s has exited: port in use: stop it (listen: taken)' }],
-      broken('k3s', 'agent: k3s has exited: port in use (port-in-use)', 'stop it (listen: taken)'),
+      [failing],
+      broken(
+        'k3s',
+        'agent: no default routes: add one (no-default-route)',
+        'run "clusterctl service show k3s"',
+      ),
     ],
   ] as const)
     assert.deepEqual(await kubernetesFinding(t, reports), expected);

@@ -207,7 +207,7 @@ const removalThat = (outcome: 'done' | 'failed') => ({
         kind: 'remove',
         member: 'borea',
         outcome,
-        steps: [{ name: 'cluster-key', state: outcome, detail: 'no leader' }],
+        steps: [{ name: 'cluster-key', state: outcome, detail: outcome === 'failed' ? 'no leader' : '' }],
       },
     ],
   },

@@ -147,7 +147,7 @@ const cases: readonly (readonly [
       cluster.getStatus.votersAnswering = 1;
     },
     'DEGRADED',
-    'members       dead       atlas has high message loss; borea has not responded for 2h; ceres has not responded for 9s',
+    'members       dead       borea has not responded for 2h; ceres has not responded for 9s; atlas has high message loss',
     'voters        lost       1 of 3 reachable, 2 needed',
   ],
   [

@@ -1,10 +1,11 @@
 // The rules behind notifications, backups, scratch space and key files.
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { cleanScript } from '../../../src/controllers/logins/scratch.ts';
+import { describe } from '../../../src/agent/health/texts.ts';
 import { limitFor } from '../../../src/controllers/logins/scratch-limits.ts';
 import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
 import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
@@ -16,6 +17,12 @@ import { backupSettingsShape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
 
+const deathsOf = (names: string, seenMs = 0) =>
+  (names.match(/\S+/g) ?? []).map(member => {
+    const problem = { code: 'member-dead', member, args: { seenMs } } as const;
+    return { ...problem, ...describe(problem) };
+  });
+
 /** Each step lasts a minute, and names the members that are down. Returns the event of each step. */
 function eventsOf(
   steps: readonly string[],
@@ -23,12 +30,8 @@ function eventsOf(
 ): string {
   const alerts = new Alerts();
   const events = steps.map((down, at) => {
-    const checks = [
-      { name: 'members', state: down ? 'dead' : 'ok', detail: `${down} for ${at} min`, fix: '' },
-    ];
     const alert = alerts.next({
-      checks,
-      memberNames: ['a', 'b'],
+      problems: deathsOf(down, at * 60_000),
       announced,
       isRebooting,
       nowMs: at * 60_000,
@@ -49,6 +52,18 @@ test('each lasting problem is announced once, also by a new leader, and a short 
   assert.equal(eventsOf(['a', 'a', 'a', ''], { isRebooting: true }), '- - - -');
 });
 
+test('five machines that die in turn are each announced, and many that die together are all named', () => {
+  const turns = ['a', 'a b', 'a b c', 'a b c d', 'a b c d e'].flatMap(down => [down, down]);
+  assert.equal(eventsOf(turns), '- attention '.repeat(5).trim());
+  const alerts = new Alerts();
+  const situation = { problems: deathsOf('a b c d e f g'), announced: [], isRebooting: false };
+  alerts.next({ ...situation, nowMs: 0 });
+  assert.match(
+    alerts.next({ ...situation, nowMs: 60_000 })?.message?.text ?? '',
+    /e has not responded.*also f, g\./,
+  );
+});
+
 test("each service gets its own format, in which a job's name cannot mention everybody", () => {
   const sentTo = (host: string) =>
     bodyOf(formatOf(new URL(`https://${host}/x`)), { event: 'job', cluster: 'lab', text: '<!here>' });
@@ -67,16 +82,6 @@ function folderFor(t: TestContext): string {
   t.after(() => rmSync(folder, { recursive: true }));
   return folder;
 }
-
-test('cleaning scratch deletes unused entries as a whole, and follows no link', t => {
-  const cwd = folderFor(t);
-  const sh = (script: string) => must('bash', ['-ec', script], { cwd });
-  sh(`mkdir -p home/model own/{used,old,.cache/pip,.tmpdirs/7}; touch home/model/f own/{used,old,.cache/pip,.tmpdirs/7}/{f,g}
-ln -s ../../home own/.cache/huggingface-hub; ln -s ../home own/link; touch -a -d '+2 days' own/used/f`);
-  const tomorrow = String(Math.round(Date.now() / 1000) + 86_400);
-  must('bash', ['-c', cleanScript, 'bash', 'own', tomorrow, tomorrow, tomorrow], { cwd });
-  assert.equal(sh('find . ! -type d | sort | xargs').trim(), './home/model/f ./own/used/f ./own/used/g');
-});
 
 test('users who fill the scratch space one after another each leave room for the next', () => {
   const bytes = 2 ** 40;

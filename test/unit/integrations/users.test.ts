@@ -9,7 +9,11 @@ import type { ClusterView } from '../../../src/model/view.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBqz ada@laptop';
-const integration = usersController({ configDir: '/var/lib/clusteros', view: () => assert.fail() });
+const integration = usersController({
+  configDir: '/var/lib/clusteros',
+  view: () => assert.fail(),
+  counterparts: { ask: () => assert.fail() },
+});
 
 function complete(value: unknown): UserSettings {
   const settings = settingsFrom(value);
@@ -101,7 +105,10 @@ async function pass(host: MemoryHost, settings: unknown, home?: unknown) {
       host.put(`${user.home}/.profile`, '');
     }
   const others = home === undefined ? {} : { home: { version: 8, settings: home } };
-  const view = { settings: { users: { version: 7, settings }, ...others } } as unknown as ClusterView;
+  const view = {
+    self: { name: 'atlas' },
+    settings: { users: { version: 7, settings }, ...others },
+  } as unknown as ClusterView;
   const [report] = (await integration.roleGroups[0]?.pass(host, view)) ?? [];
   assert.ok(report);
   return report;

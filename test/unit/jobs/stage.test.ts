@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
 import type { TestContext } from 'node:test';
-import { cleanScript } from '../../../src/controllers/logins/scratch.ts';
 import { removeTree } from '../../../src/jobs/programs.ts';
 import { stage } from '../../../src/jobs/stage.ts';
+import { cleanScratch } from '../../../src/tasks/clean-scratch.ts';
 import { must } from '../../harness/command.ts';
 import { missingFor } from '../../harness/lab/requirements.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
@@ -26,7 +26,7 @@ async function bench(t: TestContext) {
     shell,
     scratch,
     staged: (job: string) => stage(`${cwd}/data`, { scratch, job, say: () => {} }),
-    epilog: (job: string) => fs.rmdirSync(`${scratch}/.tmpdirs/${job}`),
+    epilog: (job: string) => fs.rmSync(`${scratch}/.tmpdirs/${job}`, { recursive: true, force: true }),
     contentOf: (copy: string) => shell(`cd ${copy}; grep -r '' . | sort`).trim().split('\n'),
   };
 }
@@ -78,12 +78,12 @@ test('a copy that has failed is not used, and the error names the file', async t
 test('the cleaning of scratch spares a copy until its job has ended', async t => {
   const { staged, scratch, epilog } = await bench(t);
   const copy = await staged('1');
-  const tomorrow = String(Math.floor(Date.now() / 1000) + 86_400);
-  const clean = () => must('bash', ['-c', cleanScript, 'bash', scratch, '0', tomorrow, '0']);
-  clean();
+  const folders = [{ path: scratch, uid: process.getuid?.() ?? 0, isIdle: true }];
+  const clean = () => cleanScratch({ folders, nowMs: Date.now() + 2 * 86_400_000, neededBytes: 2 ** 40 });
+  await clean();
   assert.ok(fs.existsSync(`${copy}/sub/b`));
   epilog('1');
-  clean();
+  await clean();
   assert.ok(!fs.existsSync(dirname(copy)));
 });
 

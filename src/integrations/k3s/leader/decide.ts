@@ -207,7 +207,7 @@ function leaveProgress(view: ClusterView, operation: OperationView): Decision[] 
   const waitsFor = isEnding ? report.detail : leave?.waitsFor || undefined;
   const revoked: Decision[] =
     assignment && isForgotten ? [{ kind: 'revoke', service, role, node, token }] : [];
-  return [...revoked, ...advanced(operation, done, waitsFor)];
+  return [...revoked, ...advanced(operation, done, waitsFor, isEnding ? report.reason : waitsFor)];
 }
 
 /** Returns the reason why the member `id` should not be removed now, or an empty string if Kubernetes does not need the member. */

@@ -57,6 +57,7 @@ const prolog = withVariables(
     mount_unit: homeMountUnit,
     generated: confMark,
     verified: verifiedFolder,
+    refusal_mark: files.refusalMark,
   },
   confMark,
 );

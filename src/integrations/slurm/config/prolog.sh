@@ -1,17 +1,29 @@
 #!/bin/sh
 # SLURM's Prolog. It holds a job back while the agent mounts the shared folders again. If that takes too long, SLURM requeues the job
 # and drains the node. The script never touches /cluster or /scratch, where it could hang, and ends before BatchStartTimeout.
-: "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${verified:?}"
+: "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${verified:?}" "${refusal_mark:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
+# Only a failure keeps the job from starting. SLURM then drains the node, which the agent undoes when it finds the mark.
+refuse() {
+  : >"$refusal_mark"
+  scontrol update JobId="$SLURM_JOB_ID" Comment="$1"
+  scontrol notify "$SLURM_JOB_ID" "$1"
+  scontrol requeuehold "$SLURM_JOB_ID" || scancel "$SLURM_JOB_ID"
+  exit 1
+}
 # A local account may be another person than the one who has this UID on the member that has submitted the job.
 if [ "${SLURM_JOB_UID:-0}" -ge 100 ] && [ ! -e "$verified/$SLURM_JOB_UID" ] && grep -q "^[^:]*:[^:]*:$SLURM_JOB_UID:" /etc/passwd; then
   clash=$(clusterctl user find "$SLURM_JOB_UID" 2>&1 >/dev/null)
   # If the agent does not answer, the controller's own check at the submission has to do (controller/submitters.ts).
-  if [ $? -eq 6 ]; then
-    scontrol update JobId="$SLURM_JOB_ID" Comment="$(echo "$clash" | head -n 1)"
-    scontrol requeuehold "$SLURM_JOB_ID" || scancel "$SLURM_JOB_ID"
-    exit 1
-  fi
+  [ $? -ne 6 ] || refuse "$(echo "$clash" | head -n 1)"
+fi
+# SLURM passes the job's group on as a number. On this member, that may be another group, such as docker.
+if [ "${SLURM_JOB_UID:-0}" != 0 ]; then
+  case " $(id -G "$SLURM_JOB_UID" 2>/dev/null) " in
+    *" $SLURM_JOB_GID "*) ;;
+    *) ! group=$(getent group "$SLURM_JOB_GID") ||
+      refuse "GID $SLURM_JOB_GID is the group ${group%%:*} on $SLURMD_NODENAME, and you are not in it there: submit the job without sg or newgrp" ;;
+  esac
 fi
 # shellcheck disable=SC2174
 [ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 "$gpu_jobs" && echo "$SLURM_JOB_GPUS" >"$gpu_jobs/$SLURM_JOB_ID"; }

@@ -8,6 +8,7 @@ import type { ServiceReport } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } from '../commands.ts';
+import { files } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';
 
@@ -35,6 +36,13 @@ export class ForeignDrain {
     const { node } = this;
     if (!node || !isForeign(node)) {
       this.#isReported = false;
+      return {};
+    }
+    // The machine has no fault, and one user's job must not keep it from the others.
+    if (/^Prolog/.test(node.reason) && (await host.readFile(files.refusalMark))) {
+      await resumeInSlurm(host, node.name);
+      await host.removeFile(files.refusalMark);
+      this.node = { ...node, words: [] };
       return {};
     }
     const isAutomatic = slurmReasons.test(node.reason);

@@ -5,6 +5,7 @@ import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { scratchOf } from '../../../host/scratch.ts';
 import type { Share } from '../../../model/division.ts';
+import { jobScratchShare } from '../../../model/scratch.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { ruleFor } from '../../../model/shares.ts';
 import { sitesOf } from '../../../model/sites.ts';
@@ -75,12 +76,12 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   };
 }
 
-/** One user cannot have all of it. The logins controller reports why there is none. */
+/** The logins controller reports why there is none. */
 async function scratchMibOn(host: Host, { wallMs }: ClusterView): Promise<number> {
   const scratch = await scratchOf(host)
     .ensure(wallMs)
     .catch(() => undefined);
-  return Math.floor((0.65 * (scratch?.bytes ?? 0)) / 2 ** 20);
+  return Math.floor((jobScratchShare * (scratch?.bytes ?? 0)) / 2 ** 20);
 }
 
 async function operatorsLines(

@@ -73,7 +73,8 @@ test('the operation names the pods that block a drain, the reasons, and the comm
   const { bench, node, kube } = await blockedBench('doris');
   bench.configure({ roles: { doris: 'none' } });
   await bench.rounds(10);
-  assert.deepEqual(stepOf(bench, node), {
+  const { cause: _, ...step } = stepOf(bench, node) ?? {};
+  assert.deepEqual(step, {
     name: 'drain',
     state: 'running',
     detail:
@@ -143,7 +144,12 @@ test('the operation shows when k3s does not stop', async () => {
   bench.configure({ roles: { borea: 'none' } });
   await bench.rounds(20);
   const detail = 'k3s agent did not stop in time: check whether its disk is responding';
-  assert.deepEqual(stepOf(bench, borea), { name: 'stop', state: 'running', detail });
+  assert.deepEqual(stepOf(bench, borea), {
+    name: 'stop',
+    state: 'running',
+    detail,
+    cause: 'k3s-does-not-stop',
+  });
   assert.equal(borea.reports[0]?.reason, 'k3s-does-not-stop');
   borea.machine.habits.hangs = false;
   await bench.settle();
@@ -178,17 +184,17 @@ test('at most three blocking pods are named, and the others are only counted', (
   assert.ok(text.length <= 300 && text.includes('kubectl delete pod'), text);
 });
 
-test('a changed reason for waiting is recorded, unless only its numbers differ', () => {
+test('a new text is recorded only with a new cause', () => {
   const steps = [
-    { name: 'drain', state: 'running' as const, detail: 'pods being evicted: 7' },
+    { name: 'stop', state: 'running' as const, detail: 'process 17 does not stop', cause: 'stuck' },
     { name: 'forget', state: 'pending' as const, detail: '' },
   ];
-  const news = (waitsFor?: string, isDrained = false) =>
-    advanced(leaveWith({ steps }), [isDrained, false], waitsFor).length;
-  assert.equal(news('pods being evicted: 3'), 0);
+  const news = (waitsFor?: string, cause?: string, isStopped = false) =>
+    advanced(leaveWith({ steps }), [isStopped, false], waitsFor, cause).length;
+  assert.equal(news('process 18 does not stop', 'stuck'), 0);
   assert.equal(news(undefined), 0, 'without a known reason, the text stays the same');
-  assert.equal(news('default/lone stays'), 1);
-  assert.equal(news('pods being evicted: 3', true), 1);
+  assert.equal(news('the disk is full', 'full'), 1);
+  assert.equal(news('process 18 does not stop', 'stuck', true), 1);
 });
 
 test('a status request from before a drain does not make the coordinator remove a node that still has pods', async () => {

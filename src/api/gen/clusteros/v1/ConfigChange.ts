@@ -1,6 +1,7 @@
 // Original file: proto/clusteros/v1/config.proto
 
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from '../../clusteros/v1/PendingSection.ts';
+import type { FilePlan as _clusteros_v1_FilePlan, FilePlan__Output as _clusteros_v1_FilePlan__Output } from '../../clusteros/v1/FilePlan.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ConfigChange {
@@ -9,6 +10,8 @@ export interface ConfigChange {
   'version'?: (number | string | Long);
   'pending'?: readonly (_clusteros_v1_PendingSection)[];
   'idle'?: readonly (string)[];
+  'operations'?: readonly (number | string | Long)[];
+  'plan'?: (_clusteros_v1_FilePlan | null);
 }
 
 export interface ConfigChange__Output {
@@ -17,4 +20,6 @@ export interface ConfigChange__Output {
   'version': (number);
   'pending': (_clusteros_v1_PendingSection__Output)[];
   'idle': (string)[];
+  'operations': (number)[];
+  'plan': (_clusteros_v1_FilePlan__Output | null);
 }

@@ -5,10 +5,12 @@ export interface CopyUserFilesRequest {
   'name'?: (string);
   'member'?: (string);
   'id'?: (string);
+  'dryRun'?: (boolean);
 }
 
 export interface CopyUserFilesRequest__Output {
   'name': (string);
   'member': (string);
   'id': (string);
+  'dryRun': (boolean);
 }

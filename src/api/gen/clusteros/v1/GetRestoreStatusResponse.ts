@@ -14,6 +14,7 @@ export interface GetRestoreStatusResponse {
   'kept'?: (number | string | Long);
   'blocked'?: readonly (string)[];
   'denied'?: (number | string | Long);
+  'roomBytes'?: (number | string | Long);
 }
 
 export interface GetRestoreStatusResponse__Output {
@@ -27,4 +28,5 @@ export interface GetRestoreStatusResponse__Output {
   'kept': (number);
   'blocked': (string)[];
   'denied': (number);
+  'roomBytes': (number);
 }

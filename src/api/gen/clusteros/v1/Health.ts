@@ -5,6 +5,7 @@ import type { Check as _clusteros_v1_Check, Check__Output as _clusteros_v1_Check
 import type { ClusterStatus as _clusteros_v1_ClusterStatus, ClusterStatus__Output as _clusteros_v1_ClusterStatus__Output } from '../../clusteros/v1/ClusterStatus.ts';
 import type { Member as _clusteros_v1_Member, Member__Output as _clusteros_v1_Member__Output } from '../../clusteros/v1/Member.ts';
 import type { Operation as _clusteros_v1_Operation, Operation__Output as _clusteros_v1_Operation__Output } from '../../clusteros/v1/Operation.ts';
+import type { Problem as _clusteros_v1_Problem, Problem__Output as _clusteros_v1_Problem__Output } from '../../clusteros/v1/Problem.ts';
 
 export interface Health {
   'verdict'?: (_clusteros_v1_Verdict);
@@ -13,6 +14,7 @@ export interface Health {
   'status'?: (_clusteros_v1_ClusterStatus | null);
   'members'?: readonly (_clusteros_v1_Member)[];
   'operations'?: readonly (_clusteros_v1_Operation)[];
+  'problems'?: readonly (_clusteros_v1_Problem)[];
 }
 
 export interface Health__Output {
@@ -22,4 +24,5 @@ export interface Health__Output {
   'status': (_clusteros_v1_ClusterStatus__Output | null);
   'members': (_clusteros_v1_Member__Output)[];
   'operations': (_clusteros_v1_Operation__Output)[];
+  'problems': (_clusteros_v1_Problem__Output)[];
 }

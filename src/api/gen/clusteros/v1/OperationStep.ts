@@ -6,10 +6,12 @@ export interface OperationStep {
   'name'?: (string);
   'state'?: (_clusteros_v1_StepState);
   'detail'?: (string);
+  'answered'?: readonly (string)[];
 }
 
 export interface OperationStep__Output {
   'name': (string);
   'state': (_clusteros_v1_StepState__Output);
   'detail': (string);
+  'answered': (string)[];
 }

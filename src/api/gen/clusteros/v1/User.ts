@@ -13,6 +13,7 @@ export interface User {
   'maxCores'?: (number);
   'maxGpus'?: (number);
   'quota'?: (string);
+  'renumberIn'?: readonly (string)[];
   '_uid'?: "uid";
   '_home'?: "home";
   '_shell'?: "shell";
@@ -35,6 +36,7 @@ export interface User__Output {
   'maxCores'?: (number);
   'maxGpus'?: (number);
   'quota'?: (string);
+  'renumberIn': (string)[];
   '_uid'?: "uid";
   '_home'?: "home";
   '_shell'?: "shell";

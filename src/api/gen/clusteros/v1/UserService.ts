@@ -5,12 +5,12 @@ import type { MethodDefinition } from '@grpc/proto-loader'
 import type { AddUserRequest as _clusteros_v1_AddUserRequest, AddUserRequest__Output as _clusteros_v1_AddUserRequest__Output } from '../../clusteros/v1/AddUserRequest.ts';
 import type { ConfigChange as _clusteros_v1_ConfigChange, ConfigChange__Output as _clusteros_v1_ConfigChange__Output } from '../../clusteros/v1/ConfigChange.ts';
 import type { CopyUserFilesRequest as _clusteros_v1_CopyUserFilesRequest, CopyUserFilesRequest__Output as _clusteros_v1_CopyUserFilesRequest__Output } from '../../clusteros/v1/CopyUserFilesRequest.ts';
+import type { CopyUserFilesResponse as _clusteros_v1_CopyUserFilesResponse, CopyUserFilesResponse__Output as _clusteros_v1_CopyUserFilesResponse__Output } from '../../clusteros/v1/CopyUserFilesResponse.ts';
 import type { FindAccountsRequest as _clusteros_v1_FindAccountsRequest, FindAccountsRequest__Output as _clusteros_v1_FindAccountsRequest__Output } from '../../clusteros/v1/FindAccountsRequest.ts';
 import type { FindAccountsResponse as _clusteros_v1_FindAccountsResponse, FindAccountsResponse__Output as _clusteros_v1_FindAccountsResponse__Output } from '../../clusteros/v1/FindAccountsResponse.ts';
 import type { ListUsersRequest as _clusteros_v1_ListUsersRequest, ListUsersRequest__Output as _clusteros_v1_ListUsersRequest__Output } from '../../clusteros/v1/ListUsersRequest.ts';
 import type { ListUsersResponse as _clusteros_v1_ListUsersResponse, ListUsersResponse__Output as _clusteros_v1_ListUsersResponse__Output } from '../../clusteros/v1/ListUsersResponse.ts';
 import type { RemoveUserRequest as _clusteros_v1_RemoveUserRequest, RemoveUserRequest__Output as _clusteros_v1_RemoveUserRequest__Output } from '../../clusteros/v1/RemoveUserRequest.ts';
-import type { Task as _clusteros_v1_Task, Task__Output as _clusteros_v1_Task__Output } from '../../clusteros/v1/Task.ts';
 
 export interface UserServiceClient extends grpc.Client {
   AddUser(argument: _clusteros_v1_AddUserRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
@@ -22,14 +22,14 @@ export interface UserServiceClient extends grpc.Client {
   addUser(argument: _clusteros_v1_AddUserRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
   addUser(argument: _clusteros_v1_AddUserRequest, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
   
-  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
-  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, callback: grpc.requestCallback<_clusteros_v1_Task__Output>): grpc.ClientUnaryCall;
+  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  CopyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
+  copyUserFiles(argument: _clusteros_v1_CopyUserFilesRequest, callback: grpc.requestCallback<_clusteros_v1_CopyUserFilesResponse__Output>): grpc.ClientUnaryCall;
   
   FindAccounts(argument: _clusteros_v1_FindAccountsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_FindAccountsResponse__Output>): grpc.ClientUnaryCall;
   FindAccounts(argument: _clusteros_v1_FindAccountsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_FindAccountsResponse__Output>): grpc.ClientUnaryCall;
@@ -63,7 +63,7 @@ export interface UserServiceClient extends grpc.Client {
 export interface UserServiceHandlers extends grpc.UntypedServiceImplementation {
   AddUser: grpc.handleUnaryCall<_clusteros_v1_AddUserRequest__Output, _clusteros_v1_ConfigChange>;
   
-  CopyUserFiles: grpc.handleUnaryCall<_clusteros_v1_CopyUserFilesRequest__Output, _clusteros_v1_Task>;
+  CopyUserFiles: grpc.handleUnaryCall<_clusteros_v1_CopyUserFilesRequest__Output, _clusteros_v1_CopyUserFilesResponse>;
   
   FindAccounts: grpc.handleUnaryCall<_clusteros_v1_FindAccountsRequest__Output, _clusteros_v1_FindAccountsResponse>;
   
@@ -75,7 +75,7 @@ export interface UserServiceHandlers extends grpc.UntypedServiceImplementation {
 
 export interface UserServiceDefinition extends grpc.ServiceDefinition {
   AddUser: MethodDefinition<_clusteros_v1_AddUserRequest, _clusteros_v1_ConfigChange, _clusteros_v1_AddUserRequest__Output, _clusteros_v1_ConfigChange__Output>
-  CopyUserFiles: MethodDefinition<_clusteros_v1_CopyUserFilesRequest, _clusteros_v1_Task, _clusteros_v1_CopyUserFilesRequest__Output, _clusteros_v1_Task__Output>
+  CopyUserFiles: MethodDefinition<_clusteros_v1_CopyUserFilesRequest, _clusteros_v1_CopyUserFilesResponse, _clusteros_v1_CopyUserFilesRequest__Output, _clusteros_v1_CopyUserFilesResponse__Output>
   FindAccounts: MethodDefinition<_clusteros_v1_FindAccountsRequest, _clusteros_v1_FindAccountsResponse, _clusteros_v1_FindAccountsRequest__Output, _clusteros_v1_FindAccountsResponse__Output>
   ListUsers: MethodDefinition<_clusteros_v1_ListUsersRequest, _clusteros_v1_ListUsersResponse, _clusteros_v1_ListUsersRequest__Output, _clusteros_v1_ListUsersResponse__Output>
   RemoveUser: MethodDefinition<_clusteros_v1_RemoveUserRequest, _clusteros_v1_ConfigChange, _clusteros_v1_RemoveUserRequest__Output, _clusteros_v1_ConfigChange__Output>

@@ -1,0 +1,182 @@
+// Deletes what has not been used for long from the scratch folders, and the oldest caches if room is needed. An entry goes as a whole,
+// because an environment or a data set would be broken without its rarely used files. Each folder is read and changed as its owner.
+import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { isWithin, mountOf } from '../host/mounts.ts';
+import { bytesOf } from '../host/raw-paths.ts';
+import { untraceable } from '../host/untraceable.ts';
+import { environmentsName, imagesName, stagedName, tmpdirsName } from '../model/scratch.ts';
+import type { InputOf, OutputOf } from '../model/tasks.ts';
+import { type Command, presentMounts, stream } from './work.ts';
+
+type Input = InputOf<'clean-scratch'>;
+type Kind = 'tmpdir' | 'cache' | 'data';
+
+const keptMs = 30 * 86_400_000;
+const idleMs = 600_000;
+/** With relatime, the kernel records a read only once a day (mount(8)). */
+const relatimeMs = 86_400_000;
+/** A user can make a program hang. That costs only disk space, which the health checks watch. */
+const timeoutMs = 600_000;
+
+/** The folders whose entries go one by one. Every other entry at the top is data. */
+const containers: readonly (readonly [string, Kind])[] = [
+  [tmpdirsName, 'tmpdir'],
+  [stagedName, 'cache'],
+  [imagesName, 'data'],
+  [environmentsName, 'data'],
+  ['.cache/huggingface-hub', 'cache'],
+  ['.cache', 'cache'],
+];
+
+interface Entry {
+  readonly owner: Input['folders'][number];
+  /** The raw path. */
+  readonly path: string;
+  readonly kind: Kind;
+  bytes: number;
+  usedAtMs: number;
+  isHeld: boolean;
+}
+
+const asOwner = ({ uid }: Entry['owner']): Command =>
+  uid === process.getuid?.()
+    ? ['env']
+    : ['setpriv', ...untraceable, `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups'];
+
+/** Lists the entries of a folder, with the time of the last change anywhere in it. */
+async function entriesOf(owner: Entry['owner'], folder: string) {
+  const entries = new Map<string, Entry>();
+  let changedAtMs = 0;
+  // A running job holds a staged copy with a link to its TMPDIR (src/jobs/stage.ts). Such a link gets the type H.
+  const typed = [
+    '(',
+    '-path',
+    '*/holds/*',
+    '-type',
+    'l',
+    '-xtype',
+    'd',
+    '-printf',
+    'H',
+    '-o',
+    '-printf',
+    '%y',
+    ')',
+  ];
+  const exitCode = await stream(
+    [...asOwner(owner), 'find', folder, '-xdev', ...typed, '-printf', ' %b %As %Cs %P\\0'],
+    {
+      timeoutMs,
+      separator: '\0',
+      encoding: 'latin1',
+      onOutput(record) {
+        const [head = '', type, blocks, readS, changedS] = /^(\w) (\d+) (-?\d+) (\d+) /.exec(record) ?? [];
+        const inside = record.slice(head.length);
+        // A search reads the folders, and this program changes them.
+        if (inside === tmpdirsName || type !== 'd')
+          changedAtMs = Math.max(changedAtMs, 1000 * Number(changedS));
+        if (inside === '' || containers.some(([name]) => isWithin(name, inside))) return;
+        const [container = '', kind = 'data'] = containers.find(([name]) => isWithin(inside, name)) ?? [];
+        const [name] = inside.slice(container === '' ? 0 : container.length + 1).split('/', 1);
+        const path = [folder, container, name].filter(Boolean).join('/');
+        const entry = entries.getOrInsertComputed(path, () => ({
+          owner,
+          path,
+          kind,
+          bytes: 0,
+          usedAtMs: 0,
+          isHeld: false,
+        }));
+        entry.bytes += 512 * Number(blocks);
+        entry.usedAtMs = Math.max(
+          entry.usedAtMs,
+          1000 * Number(changedS),
+          type === 'f' ? 1000 * Number(readS) : 0,
+        );
+        entry.isHeld ||= container === stagedName && type === 'H';
+      },
+    },
+  );
+  return { entries: exitCode < 0 ? [] : [...entries.values()], changedAtMs };
+}
+
+/** The raw paths that any process has open or mapped, or works in. */
+function pathsInUse(): readonly string[] {
+  const orNothing = <T>(read: () => readonly T[]) => {
+    try {
+      return read();
+    } catch {
+      // The process has ended.
+      return [];
+    }
+  };
+  const paths = readdirSync('/proc')
+    .filter(name => /^\d+$/.test(name))
+    .flatMap(pid => [
+      ...['cwd', ...orNothing(() => readdirSync(`/proc/${pid}/fd`).map(fd => `fd/${fd}`))].flatMap(link =>
+        orNothing(() => [readlinkSync(`/proc/${pid}/${link}`, 'latin1')]),
+      ),
+      ...orNothing(() => readFileSync(`/proc/${pid}/maps`, 'latin1').match(/\/.*/g) ?? []),
+    ]);
+  return [...new Set(paths)];
+}
+
+/** Deletes an entry unless it has been used since it was listed. Resolves with true if it is gone. */
+async function remove({ owner, path, usedAtMs }: Entry): Promise<boolean> {
+  const onPath = (command: readonly string[], onOutput = () => {}) =>
+    stream([...asOwner(owner), 'xargs', '-0', '-I', 'PATH', ...command], {
+      input: bytesOf(`${path}\0`),
+      timeoutMs,
+      onOutput,
+    });
+  const since = `@${usedAtMs / 1000 + 1}`;
+  let isUsed = false;
+  const newer = ['(', '-newerct', since, '-o', '-type', 'f', '-newerat', since, ')', '-print', '-quit'];
+  const exitCode = await onPath(['find', 'PATH', '-xdev', ...newer], () => (isUsed = true));
+  if (exitCode !== 0 || isUsed) return false;
+  await onPath([
+    'find',
+    'PATH',
+    '-xdev',
+    '-type',
+    'd',
+    '!',
+    '-writable',
+    '-execdir',
+    'chmod',
+    'u+w',
+    '{}',
+    '+',
+  ]);
+  return (await onPath(['rm', '-rf', '--one-file-system', 'PATH'])) === 0;
+}
+
+export async function cleanScratch({
+  folders,
+  nowMs,
+  neededBytes,
+}: Input): Promise<OutputOf<'clean-scratch'>> {
+  const expired: Entry[] = [];
+  const spare: Entry[] = [];
+  for (const owner of folders) {
+    const folder = realpathSync(owner.path);
+    const { options = [] } = mountOf(presentMounts(), folder) ?? {};
+    const { entries, changedAtMs } = await entriesOf(owner, folder);
+    // Without atime, nothing shows what she reads. Each of her jobs changes the folder, so all that is known is when she was last here.
+    const isBlind = options.includes('noatime');
+    if (isBlind && !owner.isIdle) continue;
+    for (const entry of entries.filter(({ isHeld }) => !isHeld)) {
+      const ageMs = nowMs - Math.max(entry.usedAtMs, isBlind ? changedAtMs : 0);
+      // A power cut has left this TMPDIR.
+      if (ageMs > (entry.kind === 'tmpdir' && owner.isIdle ? idleMs : keptMs)) expired.push(entry);
+      else if (entry.kind === 'cache' && owner.isIdle && ageMs > relatimeMs + idleMs) spare.push(entry);
+    }
+  }
+  const inUse = pathsInUse();
+  let freedBytes = 0;
+  for (const entry of [...expired, ...spare.toSorted((a, b) => a.usedAtMs - b.usedAtMs)]) {
+    if (freedBytes >= neededBytes && spare.includes(entry)) break;
+    if (!inUse.some(path => isWithin(path, entry.path)) && (await remove(entry))) freedBytes += entry.bytes;
+  }
+  return { freedBytes };
+}

@@ -1,0 +1,182 @@
+// Gives an account of this machine another ID, together with its files. An ID on a disk can mean somebody else: on an NFS export, in a
+// container's volume, or on a backup disk. So only the usual places change, and those that an operator has named.
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  writeSync,
+} from 'node:fs';
+import { isWithin, mountOf } from '../host/mounts.ts';
+import { bytesOf } from '../host/raw-paths.ts';
+import { runFolder } from '../integrations/nfs/server.ts';
+import { type Renumbering, recordFolder, recordOf } from '../model/accounts.ts';
+import { copiesFolder, formerFolder, sharedFolder } from '../model/home.ts';
+import { scratchFolder } from '../model/scratch.ts';
+import type { InputOf, OutputOf } from '../model/tasks.ts';
+import { Census, pruning } from './survey.ts';
+import { hasOwnMounts, presentMounts, run, stream, type Work } from './work.ts';
+
+/** The IDs in these folders are those of the cluster. */
+const clusterFolders = [sharedFolder, formerFolder, copiesFolder, runFolder];
+const commonFolders = ['/tmp', '/var/tmp', '/dev/shm', '/var/crash', '/var/mail', '/var/spool'];
+const slurmFolders = ['/etc/slurm', '/run/slurm', '/var/lib/slurm', '/var/log/slurm'];
+/** Each entry of these folders is a place of its own. */
+const containers = [
+  '',
+  '/export',
+  '/home',
+  '/media',
+  '/mnt',
+  '/opt',
+  '/srv',
+  '/var',
+  '/var/lib',
+  '/var/snap',
+];
+const localTypes = /^(ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay|hostfs)$/;
+const placesMax = 40;
+
+/** What this machine has for one account. */
+function layoutOf(name: string) {
+  const mounts = presentMounts();
+  const entry = readFileSync('/etc/passwd', 'utf8')
+    .split('\n')
+    .find(line => line.startsWith(`${name}:`));
+  const real = (paths: readonly string[]) =>
+    paths
+      .filter(path => existsSync(path))
+      .map(path => realpathSync(path))
+      .filter(path => !clusterFolders.some(each => isWithin(path, each)));
+  const isLocal = (path: string) => {
+    const { type = '', options = [] } = mountOf(mounts, path) ?? {};
+    // The root of a container has the container's IDs.
+    return (
+      localTypes.test(type) &&
+      options.includes('rw') &&
+      (type !== 'overlay' || mountOf(mounts, path)?.folder === '/')
+    );
+  };
+  const homes = real([entry?.split(':')[5] ?? '']).filter(each => each !== '/');
+  const usual = real([
+    ...homes,
+    ...commonFolders,
+    `${scratchFolder}/${name}`,
+    ...(name === 'slurm' ? slurmFolders : []),
+  ]);
+  const folders = mounts.map(({ folder }) => folder);
+  return {
+    homes,
+    // Other machines may use a home on a file server with the old ID.
+    usual: [...new Set(usual.filter(isLocal))],
+    others: [...new Set([...homes, '/', ...real(folders.filter(isLocal))])].filter(
+      each => !(usual.includes(each) && isLocal(each)),
+    ),
+    /** The arguments of find(1) for one place. -xdev would stop at the subvolumes of btrfs. */
+    search: (place: string, more: readonly string[] = []) => [
+      place,
+      '-ignore_readdir_race',
+      ...pruning(
+        [...clusterFolders, ...folders, ...more].filter(each => each !== place && isWithin(each, place)),
+      ),
+    ],
+  };
+}
+
+const testOf = ({ database, from }: Renumbering) => [database === 'passwd' ? '-uid' : '-gid', String(from)];
+
+/** Such as /data, /home/eve and /var/lib/docker, but nothing above `top`. */
+function placeOf(path: string, top: string): string {
+  let place = '';
+  for (const name of path.split('/').slice(1, 5))
+    if (containers.includes(place) || place.length < top.length) place += `/${name}`;
+  return isWithin(place, top) ? place : top;
+}
+
+/** Counts the files that have one of the IDs. All `changes` are for one name. */
+export async function findOwned({
+  changes,
+  budgetS,
+}: InputOf<'find-owned'>): Promise<OutputOf<'find-owned'>> {
+  const { usual, others, search } = layoutOf(changes[0]?.name ?? '');
+  const tests = ['(', ...changes.flatMap(each => ['-o', ...testOf(each)]).slice(1), ')'];
+  const census = new Census(budgetS);
+  const more = [...usual, ...others];
+  for (const place of usual) await census.count([...search(place, more), ...tests], () => place);
+  for (const top of others)
+    await census.count([...search(top, more), ...tests], raw => placeOf(bytesOf(raw).toString(), top));
+  const places = [...census.amounts.keys()].slice(0, placesMax);
+  const isComplete = census.isComplete && places.length === census.amounts.size;
+  return places.map(path => ({ ...census.amountOf(path), isComplete, path, isUsual: usual.includes(path) }));
+}
+
+/** Records the files, changes the ID, and then changes their owner. Repeating it completes an interrupted change. */
+export async function renumber(change: InputOf<'renumber'>, work: Work): Promise<null> {
+  const { database, name, from, to, also = [] } = change;
+  const { homes, usual, search } = layoutOf(name);
+  const named = also.filter(
+    place => existsSync(place) && !clusterFolders.some(each => isWithin(place, each)),
+  );
+  const searches = [...usual, ...named].map(place => [...search(place), ...testOf(change)]);
+  await record(change, searches, work);
+  if (database === 'passwd') withoutHomes(homes, () => run(['usermod', '--uid', String(to), name]));
+  else run(['groupmod', '--gid', String(to), name]);
+  const owner = (id: number) => (database === 'passwd' ? `+${id}` : `:+${id}`);
+  // With -execdir and --from, a user who swaps a folder for a link gains nothing.
+  const chown = ['-execdir', 'chown', '--no-dereference', `--from=${owner(from)}`, owner(to), '{}', '+'];
+  let count = 0;
+  let problem = '';
+  for (const each of searches) {
+    const exitCode = await stream(['find', ...each, '-printf', '\\n', ...chown], {
+      env: { PATH: '/usr/bin:/bin' },
+      onOutput: () => work.progress(`${++count} files`),
+      onError(line) {
+        if (line.startsWith('chown') && !/No such file|Read-only/.test(line))
+          problem ||= line.replace(/.*: /, '');
+      },
+    });
+    // find also exits with 1 for a file that has vanished.
+    if (exitCode !== 0 && exitCode !== 1) problem ||= 'find was killed';
+  }
+  if (problem !== '') throw new Error(`some files keep their owner: ${problem}`);
+  return null;
+}
+
+/** Afterwards, nothing else tells these files from those that had the new ID before. A second attempt adds to the record. */
+async function record(
+  change: Renumbering,
+  searches: readonly (readonly string[])[],
+  work: Work,
+): Promise<void> {
+  mkdirSync(recordFolder, { recursive: true, mode: 0o700 });
+  const file = openSync(recordOf(change), 'a', 0o600);
+  let count = 0;
+  try {
+    for (const search of searches)
+      await stream(['find', ...search, '-print0'], {
+        separator: '\0',
+        encoding: 'latin1',
+        onOutput(path) {
+          writeSync(file, bytesOf(`${path}\0`));
+          work.progress(`found ${++count} files`);
+        },
+      });
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** usermod would change everything below the home, also on a disk that is mounted there. */
+function withoutHomes(homes: readonly string[], act: () => void): void {
+  const hidden = hasOwnMounts() ? homes : [];
+  for (const home of hidden) run(['mount', '-t', 'tmpfs', 'none', home]);
+  try {
+    act();
+  } finally {
+    for (const home of hidden) run(['umount', home]);
+  }
+}
