@@ -20,7 +20,7 @@ demo-stop: node_modules/.installed
 test: node_modules/.installed
 	@$(NODE) test/run.ts
 
-# Run the nine journeys, eight of them on a fresh cluster with the built package. ONLY=homes runs one. Takes about 45 minutes. Needs root and Go.
+# Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one. Takes about 50 minutes. Needs root and Go.
 # The first run also compiles tailscaled, a kernel and k3s, which takes about an hour. A journey that cannot run counts as failed.
 test-e2e: node_modules/.installed
 	@$(NODE) test/run.ts --suite e2e --only "$$ONLY"

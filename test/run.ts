@@ -39,7 +39,7 @@ type Areas = Readonly<Record<string, readonly string[]>>;
 /** The files of each suite, by the names that `--only` takes. */
 const suites: Readonly<Record<string, Areas>> = {
   e2e: Object.fromEntries(
-    filesIn('e2e').map(file => [basename(file, '.test.ts').replace(/^\d-/, ''), [file]]),
+    filesIn('e2e').map(file => [basename(file, '.test.ts').replace(/^\d+-/, ''), [file]]),
   ),
   faults: { simulation: filesIn('simulation'), ...areasIn('faults') },
   vm: areasIn('vm'),
@@ -140,7 +140,10 @@ async function compileK3sFor(area: string): Promise<void> {
 async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
   if (area === 'install' || area === 'tailnet') await prepareTailnet();
-  if (['homes', 'home', 'limits', 'harness'].includes(area) && missingForKernel() === undefined)
+  if (
+    ['homes', 'home', 'limits', 'used-machine', 'harness'].includes(area) &&
+    missingForKernel() === undefined
+  )
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
   if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', () => compileK3sFor(area));
   if (area === 'k3s' && missingForBuild() === '')
@@ -167,7 +170,15 @@ async function runQuickTests(): Promise<void> {
 }
 
 /** These journeys mostly wait, so two run at once. The longest come first, so that the last ones end together. */
-const lightJourneys = ['upgrade', 'install', 'config-and-api', 'attacks', 'power-cuts', 'restores'];
+const lightJourneys = [
+  'used-machine',
+  'upgrade',
+  'install',
+  'config-and-api',
+  'attacks',
+  'power-cuts',
+  'restores',
+];
 
 /** The areas in the order in which they run. Most run one file at a time, because a cluster can use all cores. */
 function batches(): readonly { readonly names: readonly string[]; readonly filesAtOnce: number }[] {

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { counted } from './counted.ts';
 import type { Capability } from './facts.ts';
+import { settingsIn as k3sSettingsIn } from './k3s.ts';
 import { ruleFor } from './shares.ts';
 import { hasOwner } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
@@ -26,9 +27,6 @@ const k3sMib = 768;
 /** CoreDNS, the metrics server and the storage provisioners request less than half of this. */
 const podMibDefault = 1024;
 
-/** The setting that can take a member out of Kubernetes. */
-const k3sRoles = z.object({ roles: z.record(z.string(), z.string()) }).optional();
-
 /**
  * Returns shares that add up to the whole machine; undefined if the machine does not report its memory. The shares are taken in order, and
  * the last scheduler gets the rest. It keeps at least one core and an eighth of the memory, or 1 GiB if that is less. The system and logins
@@ -39,8 +37,7 @@ export function sharesOf(view: Pick<ClusterView, 'settings'>, node: ViewNode): S
   if (mib === 0) return undefined;
   const can = (capability: Capability) => node.capabilities.includes(capability);
   const rule = ruleFor(view, node);
-  const runsPods =
-    can('k3s-node') && k3sRoles.safeParse(view.settings.k3s?.settings).data?.roles[node.name] !== 'none';
+  const runsPods = can('k3s-node') && k3sSettingsIn(view).roles[node.name] !== 'none';
   const runsJobs = !runsPods || can('slurm-worker');
   // SLURM can only leave out whole physical cores.
   const threads = Math.min(cores, node.facts.threadsPerCore || 1);

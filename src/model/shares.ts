@@ -41,15 +41,18 @@ export function settingsFrom(value: unknown): z.infer<typeof sharesShape> | { re
   return data ?? { refused: settingsError(error, ['rules', ...Object.keys(rule.shape)]) };
 }
 
+/** The rules in the cluster state; none if this version cannot read them. */
+export function rulesIn({ settings }: Pick<ClusterView, 'settings'>): readonly Rule[] {
+  const saved = settings[service]?.settings;
+  return saved ? (readable(settingsFrom(withoutUnknown(sharesShape, saved)))?.rules ?? []) : [];
+}
+
 /** The operator's choices for one member. */
 export function ruleFor(
-  { settings }: Pick<ClusterView, 'settings'>,
+  view: Pick<ClusterView, 'settings'>,
   node: Pick<ViewNode, 'tags'> | undefined,
 ): Omit<Rule, 'tags'> {
-  const saved = settings[service]?.settings;
-  if (!saved || !node) return {};
-  const { rules = [] } = readable(settingsFrom(withoutUnknown(sharesShape, saved))) ?? {};
-  const matching = rules.filter(({ tags }) => hasTags(node, tags));
+  const matching = node ? rulesIn(view).filter(({ tags }) => hasTags(node, tags)) : [];
   return Object.assign(
     {},
     ...matching.toSorted((a, b) => Object.keys(a.tags).length - Object.keys(b.tags).length),

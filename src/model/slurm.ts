@@ -145,6 +145,12 @@ export function settingsOf(decided: { readonly settings: unknown } | undefined):
   return (decided && parsed(decided)) ?? defaultSettings;
 }
 
+/** Why this version of ClusterOS cannot read the stored settings; undefined if it can. */
+export function refusalOf({ settings }: { readonly settings: unknown }): string | undefined {
+  const read = settingsFrom(withoutUnknown(slurmShape, settings));
+  return 'refused' in read ? read.refused : undefined;
+}
+
 const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
   readable(settingsFrom(withoutUnknown(slurmShape, settings))),
 );

@@ -50,11 +50,14 @@ function minuteOfWeek(text: string): number {
   return (days.indexOf(day) * 24 + Number(hour)) * 60 + Number(minute);
 }
 
+/** The settings in the cluster state; undefined if this version cannot read them. */
+export const upgradeSettingsIn = ({ settings }: Pick<ClusterView, 'settings'>) =>
+  upgradeSettingsShape.safeParse(withoutUnknown(upgradeSettingsShape, settings[service]?.settings ?? {}))
+    .data;
+
 /** Returns the wall-clock times of the window that is open now; undefined if it is closed. */
 export function openWindow({ settings, wallMs }: Pick<ClusterView, 'settings' | 'wallMs'>) {
-  const { data } = upgradeSettingsShape.safeParse(
-    withoutUnknown(upgradeSettingsShape, settings[service]?.settings),
-  );
+  const data = upgradeSettingsIn({ settings });
   if (!data || data.schedule === 'off') return undefined;
   const minutes =
     (minuteOfWeek(clockIn(data.timeZone).format(wallMs)) - minuteOfWeek(data.schedule) + weekMinutes) %

@@ -80,6 +80,7 @@ export interface ClusterView {
   readonly storage: Storage;
   /**
    * For each service, the operator's settings and the index of the log entry that set them. Services that use their defaults are omitted.
+   * A newer version may have stored them, so only the model reads them, with a function for each section such as `settingsIn`.
    */
   readonly settings: Readonly<Record<string, { readonly version: number; readonly settings: unknown }>>;
   /** This node's wall-clock time, in milliseconds since the Unix epoch. */

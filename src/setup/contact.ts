@@ -42,8 +42,8 @@ export async function describeCluster(
         why: removed.detail,
         fix: 'run "apt-get purge clusteros" to delete its old identity, and then the same line again',
       };
-    const refused = refusals.find(({ reason }) => reason === 'old-key');
-    if (refused) return { why: refused.detail.replace(/: create a new.*/, ''), fix: inviteFix };
+    if (refusals.some(({ reason }) => reason === 'old-key'))
+      return { why: "this node's ticket is invalid or has expired", fix: inviteFix };
     if (refusals.some(({ reason }) => reason === 'clock'))
       return { why: "the clock differs from the cluster's by days", fix: clockFix };
     const fix =

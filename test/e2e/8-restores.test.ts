@@ -1,8 +1,11 @@
 // Backups and restores with the real restic, on folders instead of a cluster. RESTORE_RUNS=200 tries more random trees.
+
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import fc from 'fast-check';
+import { pendingSuffix } from '../../src/model/tasks.ts';
+import { makeLongPath } from '../harness/cluster/people.ts';
 import { must } from '../harness/command.ts';
 import { ada, Bench, bob, type Crash } from '../harness/files/bench.ts';
 import { missingFor, missingForSystemd } from '../harness/lab/requirements.ts';
@@ -227,6 +230,35 @@ test('a user lists the versions of a file, restores one beside it, and overwrite
     'one\none\nmine\nf \n750\n',
   );
   assert.match((await bench.restore(ada, { path, to: `${home}/out` })).text, /without a symbolic link/);
+});
+
+test('an overwrite that failed while the repository was away does not go back to that day when it is repeated', async () => {
+  using bench = new Bench();
+  const request = { path: `${home}/f`, overwrite: true };
+  atHome(bench, 'echo old >f');
+  await bench.backUp();
+  bench.shell('mv ../repository ../away');
+  assert.equal((await bench.restore(ada, request)).state, 'failed');
+  bench.shell('mv ../away ../repository');
+  atHome(bench, 'echo newer >f');
+  await bench.backUp();
+  atHome(bench, 'echo broken >f');
+  await bench.restore(ada, request);
+  assert.equal(bench.shell('cat home/ada/f'), 'newer\n');
+});
+
+test('a move leaves out a path that is too long, names its folder, and keeps the original', async () => {
+  using bench = new Bench();
+  bench.shell(
+    `mkdir -p ../old${pendingSuffix}/home/{ada,bob}; cd ../old*/home; echo kept | tee ada/f >bob/f; cd ada; ${makeLongPath}`,
+  );
+  const shared = { folder: bench.top, isMount: false };
+  const { result, text } = await bench.run('move', { shared, source: `${bench.folder}/old${pendingSuffix}` });
+  assert.partialDeepStrictEqual(result?.skipped, [{ area: 'home/ada', cause: 'File name too long' }], text);
+  assert.equal(
+    bench.shell('cat home/{ada,bob}/f; find ../old -name file -execdir cat {} +'),
+    'kept\nkept\ndeep\n',
+  );
 });
 
 test('a damaged repository fails the check, and a restore brings back the other files and no broken one', async () => {

@@ -62,6 +62,7 @@ export const runBy = {
   'faults/home/storage.test.ts': [
     'clusterctl user add cem --home /home/cem',
     'clusterctl home set /lustre/lab',
+    'Cancel an operation',
   ],
   'faults/operations/operations.test.ts': [
     'Check the cluster',
@@ -101,7 +102,7 @@ export const runBy = {
     'Move to the next release',
     'Leave the cluster',
   ],
-  'faults/fleet/used-machines.test.ts': ['Adopt an existing account'],
+  'faults/fleet/used-machines.test.ts': ['Adopt an existing account', 'Undo a change of owners'],
   'e2e/1-install.test.ts': ['clusterctl invite stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
   'faults/fleet/packages.test.ts': ['Install software', 'Run a command everywhere, and read logs'],
   'e2e/5-upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],

@@ -37,13 +37,14 @@ export class PeerProblems {
       this.#report(
         'agent.waiting',
         `${address} rejected this node: ${detail}. To rejoin as a new node, move this node's data folder aside, check that the node has the current cluster key or a ticket, and start the agent`,
+        { address },
       );
     else if (reason === 'superseded') {
       const message = `${address} reports that ${detail}, but this agent is from boot ${options.epoch}: ${cloneFix}`;
-      this.#report('identity.conflict', message);
+      this.#report('identity.conflict', message, { address });
       onFatal(new IdentityConflict(message));
     } else if (['clock', 'key-refused', 'old-key'].includes(reason)) {
-      this.#report('peer.key-refused', `cannot connect to ${address}: ${detail}`, { address });
+      this.#report('peer.key-refused', `cannot connect to ${address}: ${detail}`, { address, reason });
       // A clock error does not mean that the key is wrong. The agent keeps trying, because a time server may correct the clock.
       if (reason !== 'clock') this.#checkKey(address, found.length, reason === 'old-key' ? detail : '');
     }
@@ -112,8 +113,9 @@ export class PeerProblems {
   #report(event: EventName, message: string, fields: Record<string, string | number> = {}, about = ''): void {
     const { log, environment, nameOf } = this.#context;
     const nowMs = environment.nowMs();
-    // Ignore port numbers, because the caller's source port changes with each attempt.
-    const key = `${event} ${message.replace(/:\d+\b/g, '')}`;
+    // The caller's source port changes with each attempt.
+    const host = String(fields.address ?? '').replace(/:\d+$/, '');
+    const key = JSON.stringify([event, { ...fields, address: host }]);
     if (nowMs - (this.#reportedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) < problemRepeatMs) return;
     if (this.#reportedAtMs.size >= problemsRememberedMax) this.#reportedAtMs.clear();
     this.#reportedAtMs.set(key, nowMs);

@@ -4,8 +4,7 @@ import { threadsPerCore } from '../../host/processors.ts';
 import { fitsIn, sharesOf, sharesText } from '../../model/division.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
-import { readable } from '../../model/schema.ts';
-import { type Rule, service, settingsFrom } from '../../model/shares.ts';
+import { type Rule, rulesIn, service, settingsFrom } from '../../model/shares.ts';
 import { placeOf } from '../../model/tags.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
@@ -44,7 +43,7 @@ const settings: SettingsValidator = {
   async validate(_host, view, wanted) {
     const after = settingsFrom(wanted);
     if ('refused' in after) return after;
-    const was = readable(settingsFrom(view.settings[service]?.settings))?.rules.map(ruleText) ?? [];
+    const was = rulesIn(view).map(ruleText);
     const is = after.rules.map(ruleText);
     const next = { settings: { ...view.settings, [service]: { version: 0, settings: after } } };
     const effects = view.nodes.flatMap(node => {

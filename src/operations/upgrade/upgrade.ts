@@ -2,10 +2,9 @@
 
 import type { Host } from '../../host/host.ts';
 import { hasSystemd } from '../../host/systemd.ts';
-import { withDefaults } from '../../model/config.ts';
 import { settingsError } from '../../model/schema.ts';
 import { messageOf } from '../../model/service-error.ts';
-import { service, upgradeSettingsShape } from '../../model/upgrade.ts';
+import { service, upgradeSettingsIn, upgradeSettingsShape } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { isOnLoopback } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
@@ -42,8 +41,7 @@ export const settingsValidator: SettingsValidator = {
     const { data, error } = upgradeSettingsShape.safeParse(wanted);
     if (!data) return { refused: settingsError(error, Object.keys(upgradeSettingsShape.shape)) };
     const { schedule, hours, timeZone } = data;
-    const isSame =
-      JSON.stringify(data) === JSON.stringify(withDefaults('upgrade', view.settings[service]?.settings));
+    const isSame = JSON.stringify(data) === JSON.stringify(upgradeSettingsIn(view));
     const change =
       schedule === 'off'
         ? 'install no updates automatically'

@@ -160,9 +160,12 @@ step('a job never runs as somebody else', async () => {
 
 step('carol is adopted with her key, after a dry run has shown the change of her UID', async () => {
   const { a, b, c } = world;
-  await asRoot(b, 'mkdir /data; touch /data/hers; chown carol: /data/hers');
+  await asRoot(
+    b,
+    'mkdir /data /backup; touch /data/hers /backup/other; chown carol: /data/hers /backup/other',
+  );
   const output = await guide.follow('Adopt an existing account', shellOn(a, '/root'), {
-    values: { atlas: 'node-a' },
+    values: { atlas: 'node-a', borea: 'node-b' },
   });
   assert.match(
     output,
@@ -170,8 +173,13 @@ step('carol is adopted with her key, after a dry run has shown the change of her
   );
   assert.match(output, /clusterctl user copy-files carol node-b/);
   assert.equal(
-    await asRoot(b, 'stat -c %u:%g /data/hers /home/carol/notes; rm -r /data'),
-    '1001:1001\n1001:1001\n',
+    await asRoot(b, 'stat -c %u:%g /data/hers /home/carol/notes /backup/other'),
+    '1001:1001\n1001:1001\n1002:1002\n',
+  );
+  await guide.follow('Undo a change of owners', shellOn(b, '/root'));
+  assert.equal(
+    await asRoot(b, 'stat -c %u:%g /data/hers /home/carol/notes; rm -r /data /backup'),
+    '1002:1002\n1001:1001\n',
   );
   for (const host of [a, b, c])
     assert.equal(
@@ -190,6 +198,26 @@ step("a job has its user's groups of the machine that runs it", async () => {
   await asRoot(a, 'gpasswd -d carol adm');
 });
 
+step('a job is refused where its group has another meaning', async () => {
+  const { a, b } = world;
+  await asRoot(a, 'groupadd --gid 880 cards; gpasswd -a carol cards');
+  await asRoot(b, 'groupadd --gid 880 docker');
+  const { text } = await login(
+    'carol',
+    a,
+    'sg cards -c "srun --immediate=60 --mem=10 -w node-b touch /tmp/ran"',
+  );
+  assert.match(text, /GID 880 is the group docker on node-b/);
+  await login('carol', a, 'sg cards -c "sbatch --mem=10 -w node-b --wrap \\"touch /tmp/ran\\""');
+  await untilOutput(a, "squeue -h -t pending -o '%k'", /GID 880 is the group docker on node-b/);
+  assert.equal((await attempt(b, 'test -e /tmp/ran')).exitCode, 1);
+  assert.equal((await login('carol', a, 'sg cards -c "srun --mem=10 -w node-a id -gn"')).text, 'cards\n');
+  await asRoot(a, 'scancel --user carol; groupdel cards');
+  await asRoot(b, 'groupdel docker');
+  assert.equal((await login('carol', a, 'srun --mem=10 -w node-b hostname')).text, 'node-b\n');
+  await waitForHealthy(a);
+});
+
 step('user remove asks, and cancels the waiting jobs', async () => {
   const { a } = world;
   await login('eve', a, 'sbatch --hold --wrap true; sbatch --hold --array 1-5 --wrap true');
@@ -199,6 +227,20 @@ step('user remove asks, and cancels the waiting jobs', async () => {
   );
   await asRoot(a, 'clusterctl user remove eve --yes');
   await untilOutput(a, 'squeue -h | wc -l', /^0$/m);
+  await waitForHealthy(a);
+});
+
+step("a machine's own tools do not give out the IDs of the cluster, and a clash is reported", async () => {
+  const { a, b } = world;
+  await asRoot(a, 'clusterctl project add vision --member ada; clusterctl project remove vision --yes');
+  const ids = await asRoot(
+    b,
+    'useradd guest; groupadd guests; id -u guest; getent group guests | cut -d: -f3',
+  );
+  assert.match(ids, /^\d{4}\n\d{4}\n$/);
+  await asRoot(b, 'usermod --uid $(stat -c %u /cluster/home/eve) guest');
+  await untilStatus(a, /node-b: guest has the UID \d+, and so the files, of the removed eve/);
+  await asRoot(b, 'userdel guest; groupdel guests');
   await waitForHealthy(a);
 });
 

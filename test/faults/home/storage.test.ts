@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { asUser, atHome, missingForSoak, shell } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { fillHome, homeListing } from '../../harness/cluster/people.ts';
+import { fillHome, homeListing, leaveFuseMount, makeLongPath } from '../../harness/cluster/people.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, newLab, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -19,6 +19,16 @@ let b: Host;
 let c: Host;
 let d: Host;
 after(() => lab?.stop());
+
+async function runningMove(): Promise<number> {
+  const all: { id: number; kind: string; outcome: string }[] = JSON.parse(
+    await shell(a, 'clusterctl operations -o json'),
+  );
+  return (
+    all.find(({ kind, outcome }) => kind === 'move-storage' && outcome === 'running')?.id ??
+    assert.fail('no move')
+  );
+}
 
 test('a folder that is not shared, or that users can change, is refused', async () => {
   lab = await newLab(4);
@@ -121,6 +131,8 @@ test('a server that cannot be mounted stops no job, and the operator can turn ba
   });
   command.kill('SIGINT');
   await runJobOn(b);
+  await asRoot(a, `clusterctl operations cancel ${await runningMove()}`);
+  await waitForHealthy(a);
   await guide.follow('clusterctl home set /lustre/lab', shellOn(a, '/root'));
   await waitForHealthy(a);
 });
@@ -142,6 +154,45 @@ test('the files move out of the shared storage and back, and wait for a user who
   await asRoot(a, 'clusterctl home set /lustre/lab --yes --timeout 8m');
   assert.equal(await homeListing(c), before);
   await waitForHealthy(a);
+  await runJobOn(c);
+});
+
+test('a move that waits for a job excludes a removal, and can be cancelled', async () => {
+  await atHome(c, 'sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap "sleep 600"');
+  await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
+  const moved = attempt(a, 'clusterctl home set none --yes');
+  await untilOutput(a, 'clusterctl status', /\(drain\): node-c: SLURM/);
+  assert.match((await attempt(b, 'clusterctl leave --yes')).text, /\(move-storage\) holds/);
+  await guide.follow('Cancel an operation', shellOn(b, '/root'), {
+    values: { ID: String(await runningMove()) },
+  });
+  const { exitCode, text } = await moved;
+  assert.equal(exitCode, 1, text);
+  assert.match(text, /has cancelled it/);
+  await waitForHealthy(a);
+  assert.equal(
+    await shell(c, 'squeue -h -o %T; scancel --user ada; findmnt -no target /cluster'),
+    'RUNNING\n/cluster\n',
+  );
+});
+
+test("one user's long path and FUSE mount do not stop a move, and the path is named before and after it", async () => {
+  await atHome(a, makeLongPath);
+  for (const host of [a, b, c]) await leaveFuseMount(host, 'bob');
+  assert.match(
+    await asRoot(a, 'clusterctl home set none --dry-run'),
+    /will move\n\/cluster\/home\/ada: \d+ files .* their paths are too long\nroom in the disk of node-/,
+  );
+  await asRoot(a, 'clusterctl home set none --yes --timeout 8m');
+  await waitForHealthy(a);
+  assert.match(await asRoot(a, 'clusterctl events'), /home\/ada.*File name too long/);
+  const kept = await Promise.all(
+    [a, b, c].map(host => attempt(host, 'cat /cluster/home/ada/thesis.tex; ls /cluster/home/bob/.bashrc')),
+  );
+  assert.ok(
+    kept.some(({ text }) => text.startsWith('thesis\n/cluster')),
+    JSON.stringify(kept),
+  );
   await runJobOn(c);
   guide.assertFinished();
 });

@@ -61,3 +61,14 @@ head -c 3M /dev/urandom >'data/a [1] $x*'; echo code >data/planted; chmod 400 da
 /** The names, owners, modes and contents of everything in the user's home folder. */
 export const homeListing = (host: Host) =>
   atHome(host, "{ find . -printf '%p %y %U %G %m %l\\n'; find . -type f -exec sha256sum {} +; } | sort");
+
+/** Leaves on a home what a killed sshfs does: a mount of its owner, whose daemon is gone. */
+export const leaveFuseMount = (host: Host, name: string) =>
+  shell(
+    host,
+    `mount -i -t fuse -o fd=3,rootmode=40000,user_id=$(id -u ${name}),group_id=$(id -g ${name}) sshfs /cluster/home/${name} 3<>/dev/fuse`,
+  );
+
+/** Creates a file whose path has 5,000 bytes, which is more than PATH_MAX. */
+export const makeLongPath =
+  '(n=$(printf %0199d 0); for _ in {1..25}; do mkdir $n; cd $n; done; echo deep >file)';

@@ -6,7 +6,7 @@ import { progressIntervalMs } from '../../../src/cli/limits.ts';
 import { withProgress } from '../../../src/cli/progress.ts';
 import type { Session } from '../../../src/cli/verb.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
-import { ailing, healthy, kubernetes, member, operation } from './cluster.ts';
+import { ailing, healthy, kubernetes, member, nowMs, operation } from './cluster.ts';
 import { clusterctl, clusterctlWith } from './clusterctl.ts';
 import { fakeAgent, refusal } from './fake-agent.ts';
 
@@ -99,6 +99,39 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
   const done = await clusterctlWith(finishing, 'k3s recover', { ask: async () => ' atlas ' });
   assert.deepEqual([done.code, done.requests.length], [0, 1]);
   assert.match(done.stderr, / is at step 2 of 2 \(start-slurmd\)\nhint: /);
+});
+
+test('the question before an overwrite names the date of the backup, and that backup is restored', async () => {
+  const replies = {
+    ...healthy(),
+    restoreFiles: { operation: 40 },
+    listOperations: { operations: [operation(40, 'atlas', 'done')] },
+    getRestoreStatus: {
+      backup: 'ab12',
+      atMs: nowMs - 21 * 86_400_000,
+      isResumed: true,
+      files: 3,
+      bytes: 2048,
+      roomBytes: 2 ** 30,
+    },
+  };
+  let asked = '';
+  const ask = async (question: string) => {
+    asked += question;
+    return 'restore';
+  };
+  const { code, requests } = await clusterctlWith(replies, 'backup restore /cluster/home/ada --overwrite', {
+    ask,
+  });
+  assert.match(
+    asked,
+    /3 files .* restored\nroom in .* 1(\.0)? GiB\n.*\n.* backup ab12, made 21d ago \(\d{4}-\d\d-\d\d \d\d:\d\d UTC\)/,
+  );
+  assert.equal(code, 0);
+  assert.partialDeepStrictEqual(
+    requests.map(([, request]) => request),
+    [{ backup: 'ab12', overwrite: true }],
+  );
 });
 
 test('a change of settings prints its progress, and stops when it is finished', async t => {

@@ -1,9 +1,12 @@
 // Tests which machines the leader admits, and when it raises the cluster version.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LeaderTasks } from '../../../src/election/leader-tasks.ts';
 import type { MemberAdvice } from '../../../src/election/messages.ts';
 import type { Raft } from '../../../src/election/raft.ts';
+import { tagsIn } from '../../../src/model/members.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { emptyState } from '../../../src/model/state/cluster-state.ts';
 import type { Command } from '../../../src/model/state/command.ts';
 import { member } from './member-advice.ts';
@@ -40,6 +43,30 @@ test('a machine replaces a member with the same name only if it has the same har
   const text = 'without a serial number, the address counts';
   assert.partialDeepStrictEqual(replaced(''), { replaces: 'c' }, text);
 });
+
+for (const name of ['debian', 'gpu-1'])
+  test(`a renamed member keeps its name and its tags if it is reinstalled as ${name}`, () => {
+    const nodes = Object.fromEntries(
+      ids.map(id => [id, { id, name: id === 'c' ? 'debian' : id, admittedAt: 1 }]),
+    );
+    const settings = { members: { version: 1, settings: { debian: { tags: { room: '12' } } } } };
+    const before = { ...emptyState, clusterVersion: 2, clusterId: 'C', nodes, settings };
+    const { state } = applyCommand(before, { kind: 'rename', node: 'c', name: 'gpu-1' }, 2);
+    const former = member('c', 'C', { name: 'debian', alive: false, gone: true, machine: '1111' });
+    const tasks = new LeaderTasks('a', 2);
+    tasks.advise(
+      [member('a', 'C'), member('b', 'C'), former, member('new', '', { name, machine: '1111' })],
+      0,
+    );
+    const action = tasks.next(raft, state, 0);
+    assert.ok(action?.kind === 'propose');
+    const after = applyCommand(state, action.command, 3).state;
+    assert.deepEqual(
+      Object.values(after.nodes).map(({ id, name }) => `${id} ${name}`),
+      ['a a', 'b b', 'new gpu-1'],
+    );
+    assert.deepEqual(tagsIn(after, 'gpu-1'), { room: '12' });
+  });
 
 test('a learner that does not lead knows that it is up to date itself', () => {
   const tasks = new LeaderTasks('d', 2);

@@ -155,6 +155,15 @@ test('the agent loads the tasks only in their own process', () => {
   );
 });
 
+test('only the model parses stored settings, and all other code gets them as types', () => {
+  // A backup has sections of other versions, and passes them on whole.
+  const couriers = ['src/agent/handlers/state-backup.ts'];
+  const readers = sources.filter(file =>
+    /(\]|\bdecided|\.settings\.\w+)\??\.settings\b/.test(codeOf(read(file))),
+  );
+  assert.deepEqual(readers.filter(file => !file.startsWith('src/model/')).sort(), couriers);
+});
+
 test('Raft knows nothing of upgrades or services', () => {
   const named = /^src\/model\/(state\/(?!upgrade|drains)[\w-]+|limits)\.ts$/;
   assert.deepEqual(

@@ -1,9 +1,8 @@
 // Computes the resources that SLURM registers for a machine: memory for jobs, and features that jobs and partitions can require. Pure.
 
 import { sharesOf } from '../../../model/division.ts';
-import { withoutUnknown } from '../../../model/schema.ts';
 import type { Partition, SlurmSettings } from '../../../model/slurm.ts';
-import { settingsFrom, settingsOf, slurmShape } from '../../../model/slurm.ts';
+import { refusalOf, settingsOf } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { memoryPerCpuMibDefault, memoryPerCpuMibStep } from '../limits.ts';
@@ -16,9 +15,9 @@ export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSe
 /** Why this node cannot read the settings in the cluster state; empty when it can. */
 export function unreadableSettings({ settings }: ClusterView): string {
   const decided = settings[service];
-  const read = decided && settingsFrom(withoutUnknown(slurmShape, decided.settings));
-  if (!read || !('refused' in read)) return '';
-  return `cannot read the SLURM settings in log entry ${decided.version} (${read.refused}): upgrade ClusterOS on this node, or apply the settings again`;
+  const refusal = decided && refusalOf(decided);
+  if (!refusal) return '';
+  return `cannot read the SLURM settings in log entry ${decided.version} (${refusal}): upgrade ClusterOS on this node, or apply the settings again`;
 }
 
 /**
