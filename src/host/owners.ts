@@ -72,7 +72,7 @@ async function statOf(host: Host, paths: readonly string[]): Promise<ReadonlyMap
   );
 }
 
-/** Whether `entry` may be the home of the account `uid`. Root may link a home to another place. Only somebody who can write to it can cover it. */
-export function belongsTo({ uid: owner, isLink, isCovered }: Entry, uid: number): boolean {
-  return owner === uid || isCovered || (owner === 0 && isLink);
+/** Whether `entry` may be the home of the account `uid`. Root may link a home to another place. */
+export function belongsTo({ uid: owner, isLink }: Entry, uid: number): boolean {
+  return owner === uid || (owner === 0 && isLink);
 }

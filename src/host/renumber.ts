@@ -47,10 +47,10 @@ export async function placesOf(
     { changes: first, budgetS: surveyBudgetS },
     surveyTimeoutS.task,
   );
-  return found.map(({ isUsual, ...place }) => ({
+  return found.map(({ changes: isChanged, ...place }) => ({
     ...place,
     member,
-    effect: isUsual || first[0]?.also?.includes(place.path) ? 'reown' : 'keep',
+    effect: isChanged ? 'reown' : 'keep',
   }));
 }
 

@@ -17,9 +17,13 @@ const runtimeMaxS = 7 * 86_400;
 /** Somebody waits for these, so they do not give way to jobs. */
 const brief: readonly TaskKind[] = ['create-folders', 'read-quotas', 'set-quotas'];
 
+/** Empty once the package is installed. Before that, the setup runs from an unpacked copy, which has its own libraries. */
+const unpackedIn = isSea()
+  ? process.execPath.slice(0, Math.max(0, process.execPath.lastIndexOf('/usr/')))
+  : '';
 /** The agent's own program. In the package, the name of the link selects it. */
 const program = isSea()
-  ? (['/usr/bin/node-agent'] as const)
+  ? ([`${unpackedIn}/usr/bin/node-agent`] as const)
   : ([process.execPath, ...process.execArgv, process.argv[1] ?? ''] as const);
 
 const savedStatus = taskStatus.extend({ result: z.unknown().optional() });
@@ -133,6 +137,7 @@ export class Task<Kind extends TaskKind> {
     const properties = [
       'PrivateMounts=yes',
       ...(brief.includes(this.#kind) ? [] : ['Nice=10', 'CPUWeight=20', 'IOWeight=20']),
+      ...(unpackedIn === '' ? [] : [`Environment=LD_LIBRARY_PATH=${process.env.LD_LIBRARY_PATH ?? ''}`]),
       'LimitCORE=0',
       'TimeoutStopSec=1',
       `RuntimeMaxSec=${limitS}`,

@@ -17,6 +17,8 @@ export const renumberingShape = z.object({
   name: accountName,
   from: id,
   to: id,
+  /** The home that the account had before the cluster. It may get the shared one before this change begins. */
+  formerHome: z.string().optional(),
   also: z.array(z.string().startsWith('/')).readonly().optional(),
 });
 export type Renumbering = z.infer<typeof renumberingShape>;

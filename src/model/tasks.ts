@@ -14,6 +14,9 @@ const task = <Input extends z.ZodRawShape, Output extends z.ZodType>(input: Inpu
   output,
 });
 
+/** The entries that a move has left out, for each home or project. */
+export const skippedShape = list(z.object({ area: text, entries: count, cause: text }));
+
 /** The IDs of a user. The first group is the primary one. */
 const account = z.object({ uid: count, gids: list(count) });
 export type Account = z.infer<typeof account>;
@@ -74,7 +77,7 @@ export const tasks = {
   ),
   'find-owned': task(
     { changes: list(renumberingShape), budgetS: count },
-    list(amountShape.extend({ path: text, isUsual: z.boolean() })),
+    list(amountShape.extend({ path: text, changes: z.boolean() })),
   ),
   renumber: task(renumberingShape.shape, z.null()),
   'plan-copy': task(formerHome, text),
@@ -88,7 +91,7 @@ export const tasks = {
     z.object({
       conflicts: count,
       keptIn: text,
-      skipped: list(z.object({ area: text, entries: count, cause: text })),
+      skipped: skippedShape,
     }),
   ),
   /** Limits each folder, and all files of each person. The defaults are for those who are not listed. 0 is no limit. */

@@ -1,6 +1,8 @@
 // Collects the members' answers for a step. The operation names its members in the log, so one that is silent for a moment is waited for.
+
 import { isHere } from '../model/drains.ts';
 import { type OperationKind, type OperationOf, stepIndexOf } from '../model/operations.ts';
+import { isLaptop } from '../model/tags.ts';
 import type { ClusterView } from '../model/view.ts';
 import { type OperationContext, type OperationStepOf, StepFailure } from './operation.ts';
 
@@ -34,7 +36,8 @@ export async function callRoll(
   const members = named.filter(each => !lost.includes(each)).map(({ id }) => id);
   if (lost.length > 0) {
     const names = lost.map(({ name }) => name).join(', ');
-    if (answers.ifAbsent === 'fail')
+    // A laptop comes and goes, and catches up like a member that was away from the start.
+    if (answers.ifAbsent === 'fail' && !lost.every(isLaptop))
       throw new StepFailure('member-offline', `${names} went offline: run the command again`);
     const earlier = operation.steps[stepIndexOf(operation)]?.note;
     return {

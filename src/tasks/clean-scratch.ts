@@ -162,10 +162,10 @@ export async function cleanScratch({
     const folder = realpathSync(owner.path);
     const { options = [] } = mountOf(presentMounts(), folder) ?? {};
     const { entries, changedAtMs } = await entriesOf(owner, folder);
-    // Without atime, nothing shows what she reads. Each of her jobs changes the folder, so all that is known is when she was last here.
+    // Without atime, nothing shows what she reads, so her data stays. Each of her jobs changes the folder, which does for the caches.
     const isBlind = options.includes('noatime');
     if (isBlind && !owner.isIdle) continue;
-    for (const entry of entries.filter(({ isHeld }) => !isHeld)) {
+    for (const entry of entries.filter(({ isHeld, kind }) => !isHeld && !(isBlind && kind === 'data'))) {
       const ageMs = nowMs - Math.max(entry.usedAtMs, isBlind ? changedAtMs : 0);
       // A power cut has left this TMPDIR.
       if (ageMs > (entry.kind === 'tmpdir' && owner.isIdle ? idleMs : keptMs)) expired.push(entry);

@@ -1,4 +1,5 @@
 // Creates home folders, project folders and the folders of services. Each appears complete, and with the right owner, in one step.
+
 import {
   chmodSync,
   chownSync,
@@ -15,6 +16,7 @@ import { homesFolder, projectsFolder, sharedFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import type { InputOf, OutputOf, WantedFolder } from '../model/tasks.ts';
 import { namesIn } from './folder.ts';
+import { putBack } from './set-aside.ts';
 import { codeOf, discard, run, stagingFor, topOf } from './work.ts';
 
 export async function createFolders({
@@ -23,6 +25,8 @@ export async function createFolders({
 }: InputOf<'create-folders'>): Promise<OutputOf<'create-folders'>> {
   const top = topOf(shared);
   for (const parent of [homesFolder, projectsFolder]) ensureParents(top, `${parent}/NAME`);
+  // An empty home must not take the place of one that a failed move has set aside.
+  putBack(top);
   const problems: string[] = [];
   for (const folder of folders)
     try {

@@ -1,4 +1,5 @@
 // Moves everybody's files into the shared folders: from another storage, or from a folder of this member. The originals are kept.
+
 import {
   existsSync,
   lstatSync,
@@ -13,19 +14,20 @@ import {
 import { hostname } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { bytesOf, rawOf } from '../host/raw-paths.ts';
-import { homesFolder, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
+import { sharedFolder, volumesFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import { type InputOf, type OutputOf, pendingSuffix, type Shared } from '../model/tasks.ts';
 import { ensureParents } from './create-folders.ts';
 import { Folder } from './folder.ts';
 import { Merge, Tally } from './merge.ts';
+import { keepOriginals, parents, putBack, setAside, skippedIn } from './set-aside.ts';
 import { discard, isStorageError, mountPrivately, stagingFor, stream, topOf, type Work } from './work.ts';
 
-const parents = [homesFolder, projectsFolder].map(each => basename(each));
 const volumes = basename(volumesFolder);
 const progressPollMs = 500;
 /** More files that cannot be read mean that the old storage is failing. */
 const unreadableMax = 100;
+const writeFailure = /^cp: (error|failed to (close|preserve ownership))/;
 
 type Skipped = OutputOf<'move'>['skipped'][number];
 
@@ -59,25 +61,26 @@ export async function move({ shared, source }: InputOf<'move'>, work: Work): Pro
   const from = typeof source === 'string' ? source : mountPrivately(source, work);
   mkdirSync(top, { recursive: true, mode: 0o755 });
   refuseOverlap(from, top);
-  const kept = `.moved-${new Date().toISOString().replaceAll(':', '')}`;
+  putBack(top);
   const tally = new Tally();
   const areas = areasIn(from);
-  const skipped: Skipped[] = [];
+  const skipped = skippedIn(from).filter(({ area }) => !areas.includes(area));
   for (const [at, area] of areas.entries()) {
     const progress = (text: string) => work.progress(`folder ${at + 1} of ${areas.length}: ${text}`);
     const { entries, cause } = await moveArea(`${from}/${area}`, shared, area, tally, progress);
     if (entries > 0) skipped.push({ area, entries, cause });
-    // The original must not move a second time, after its owner has gone on working. Other entries of an NFS server are not ours.
+    // Other entries of an NFS server are not ours.
     if (![...parents, volumes].includes(area.split('/')[0] ?? '')) continue;
     refuseOverlap(from, topOf(shared));
-    mkdirSync(dirname(`${from}/${kept}/${area}`), { recursive: true, mode: 0o700 });
-    renameSync(`${from}/${area}`, `${from}/${kept}/${area}`);
+    setAside(from, area, skipped);
   }
+  const { conflicts } = tally;
   if (typeof source !== 'string')
-    return { conflicts: tally.conflicts, keptIn: `${source.what}/${kept}`, skipped };
+    return { conflicts, keptIn: `${source.what}/${keepOriginals(from)}`, skipped };
   const done = source.slice(0, -pendingSuffix.length);
   renameSync(source, done);
-  return { conflicts: tally.conflicts, keptIn: done, skipped };
+  keepOriginals(done);
+  return { conflicts, keptIn: done, skipped };
 }
 
 /** One NFS export can have several names, and one can lie inside another. The move would then put the only copy aside. */
@@ -154,7 +157,7 @@ async function copy(
         // The file itself has arrived, without its ACL.
         if (line.startsWith('cp: preserving permissions') && cause === 'Operation not supported') return;
         if (line.startsWith('cp: error reading')) unreadable += 1;
-        else if (isStorageError(cause) || /^cp: (error|failed to (close|preserve ownership))/.test(line))
+        else if (cause !== 'File too large' && (isStorageError(cause) || writeFailure.test(line)))
           failure ||= cause;
         skipped.entries += 1;
         skipped.cause ||= cause;
@@ -164,11 +167,11 @@ async function copy(
   if (full.signal.aborted) throw new Error(`the system disk has no room for ${basename(source)}`);
   if (failure !== '' || unreadable > unreadableMax || (exitCode !== 0 && exitCode !== 1))
     throw new Error(`cannot copy ${basename(source)}: ${failure || skipped.cause || 'cp was killed'}`);
-  if (unreadable > 0) await dropIncomplete(dirname(source), into);
+  if (skipped.entries > 0) await dropIncomplete(dirname(source), into);
   return skipped;
 }
 
-/** cp leaves the beginning of a file that it could not read to the end. */
+/** cp leaves the beginning of a file that it could not copy to the end. */
 async function dropIncomplete(from: string, into: string): Promise<void> {
   await stream(['find', into, '-type', 'f', '-printf', '%P\\0'], {
     separator: '\0',

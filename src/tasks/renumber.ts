@@ -37,11 +37,13 @@ const containers = [
   '/var/lib',
   '/var/snap',
 ];
+/** Ends the place that is only such a folder, without its entries. */
+const itself = '/.';
 const localTypes = /^(ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay|hostfs)$/;
 const placesMax = 40;
 
 /** What this machine has for one account. */
-function layoutOf(name: string) {
+function layoutOf({ name, formerHome = '', also = [] }: Pick<Renumbering, 'name' | 'formerHome' | 'also'>) {
   const mounts = presentMounts();
   const entry = readFileSync('/etc/passwd', 'utf8')
     .split('\n')
@@ -60,7 +62,7 @@ function layoutOf(name: string) {
       (type !== 'overlay' || mountOf(mounts, path)?.folder === '/')
     );
   };
-  const homes = real([entry?.split(':')[5] ?? '']).filter(each => each !== '/');
+  const homes = [...new Set(real([entry?.split(':')[5] ?? '', formerHome]))].filter(each => each !== '/');
   const usual = real([
     ...homes,
     ...commonFolders,
@@ -68,17 +70,22 @@ function layoutOf(name: string) {
     ...(name === 'slurm' ? slurmFolders : []),
   ]);
   const folders = mounts.map(({ folder }) => folder);
+  const named = also
+    .map(place => place.replace(/(?<=.)\/+$/, ''))
+    .filter(place => existsSync(place) && !clusterFolders.some(each => isWithin(place, each)));
+  // Other machines may use a home on a file server with the old ID.
+  const changing = [...new Set([...usual.filter(isLocal), ...named])];
   return {
     homes,
-    // Other machines may use a home on a file server with the old ID.
-    usual: [...new Set(usual.filter(isLocal))],
+    changing,
     others: [...new Set([...homes, '/', ...real(folders.filter(isLocal))])].filter(
-      each => !(usual.includes(each) && isLocal(each)),
+      each => !changing.includes(each),
     ),
     /** The arguments of find(1) for one place. -xdev would stop at the subvolumes of btrfs. */
     search: (place: string, more: readonly string[] = []) => [
       place,
       '-ignore_readdir_race',
+      ...(place.endsWith(itself) ? ['-maxdepth', '0'] : []),
       ...pruning(
         [...clusterFolders, ...folders, ...more].filter(each => each !== place && isWithin(each, place)),
       ),
@@ -93,6 +100,7 @@ function placeOf(path: string, top: string): string {
   let place = '';
   for (const name of path.split('/').slice(1, 5))
     if (containers.includes(place) || place.length < top.length) place += `/${name}`;
+  if (containers.includes(place) || place === '/') return place.replace(/\/?$/, itself);
   return isWithin(place, top) ? place : top;
 }
 
@@ -101,26 +109,29 @@ export async function findOwned({
   changes,
   budgetS,
 }: InputOf<'find-owned'>): Promise<OutputOf<'find-owned'>> {
-  const { usual, others, search } = layoutOf(changes[0]?.name ?? '');
+  const { changing, others, search } = layoutOf(changes[0] ?? { name: '' });
   const tests = ['(', ...changes.flatMap(each => ['-o', ...testOf(each)]).slice(1), ')'];
   const census = new Census(budgetS);
-  const more = [...usual, ...others];
-  for (const place of usual) await census.count([...search(place, more), ...tests], () => place);
+  const more = [...changing, ...others];
+  for (const place of changing.filter(each => !each.endsWith(itself)))
+    await census.count([...search(place, more), ...tests], () => place);
   for (const top of others)
     await census.count([...search(top, more), ...tests], raw => placeOf(bytesOf(raw).toString(), top));
   const places = [...census.amounts.keys()].slice(0, placesMax);
   const isComplete = census.isComplete && places.length === census.amounts.size;
-  return places.map(path => ({ ...census.amountOf(path), isComplete, path, isUsual: usual.includes(path) }));
+  return places.map(path => ({
+    ...census.amountOf(path),
+    isComplete,
+    path,
+    changes: changing.includes(path),
+  }));
 }
 
 /** Records the files, changes the ID, and then changes their owner. Repeating it completes an interrupted change. */
 export async function renumber(change: InputOf<'renumber'>, work: Work): Promise<null> {
-  const { database, name, from, to, also = [] } = change;
-  const { homes, usual, search } = layoutOf(name);
-  const named = also.filter(
-    place => existsSync(place) && !clusterFolders.some(each => isWithin(place, each)),
-  );
-  const searches = [...usual, ...named].map(place => [...search(place), ...testOf(change)]);
+  const { database, name, from, to } = change;
+  const { homes, changing, search } = layoutOf(change);
+  const searches = changing.map(place => [...search(place), ...testOf(change)]);
   await record(change, searches, work);
   if (database === 'passwd') withoutHomes(homes, () => run(['usermod', '--uid', String(to), name]));
   else run(['groupmod', '--gid', String(to), name]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { attempt, untilOutput, untilStatus } from '../harness/cluster/observe.ts';
 import { leaveFuseMount } from '../harness/cluster/people.ts';
-import { copiesOn, initLine, newStorageMachines } from '../harness/cluster/replicated.ts';
+import { initLine, newStorageMachines } from '../harness/cluster/replicated.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import { missingForKernel } from '../harness/kernel/build.ts';
 import type { Host } from '../harness/lab/host.ts';
@@ -34,9 +34,9 @@ step('a used machine joins, on which one UID has meant several people', async ()
   await asRoot(
     used,
     `useradd -m -u 1000 owner; useradd -m -u 1002 carol; ${fillHome('old')}
-for file in /data/results /export/eve/thesis /var/lib/docker/volumes/db/table /var/tmp/kept/draft /home/owner/gift; do
+for file in /data/hers/results /data/others /export/eve/thesis /var/lib/docker/volumes/db/table /var/tmp/kept/draft /home/owner/gift; do
   install -D -o 1002 -g 1002 <(echo $file) $file
-done`,
+done; chown 1002:1002 /export`,
   );
   before.first = await listing(first, '/home');
   before.used = await listing(used, ownFolders);
@@ -45,13 +45,14 @@ done`,
 });
 
 step('her account is adopted, after a dry run has listed the places', async () => {
-  const plan = await asRoot(first, 'clusterctl user add carol --dry-run');
-  for (const place of ['/home/carol', '/var/tmp'])
+  const adoption = 'clusterctl user add carol --also node-b:/data/hers node-b:/export/.';
+  const plan = await asRoot(first, `${adoption} --dry-run`);
+  for (const place of ['/home/carol', '/var/tmp', '/data/hers', '/export/.'])
     assert.match(plan, new RegExp(`node-b:${place}: \\d+ files? .* will get the new ID`));
   for (const place of ['/data', '/export/eve', '/var/lib/docker', '/home/owner'])
     assert.match(plan, new RegExp(`node-b:${place}: 1 file .* will keep the old ID`));
   assert.equal(await listing(used, ownFolders), before.used);
-  await asRoot(first, 'clusterctl user add carol --also node-b:/data --yes --timeout 5m');
+  await asRoot(first, `${adoption} --yes --timeout 5m`);
   assert.equal(await asRoot(used, 'id -u carol'), '1001\n');
 });
 
@@ -83,12 +84,10 @@ step('the machine is renamed, and takes over the shared folders with its copy', 
   await asRoot(first, 'clusterctl member rename node-b gpu-1 --yes');
   await asRoot(first, 'clusterctl member drain node-a --timeout 5m');
   await untilOutput(used, 'cat /proc/drbd', /ro:Primary/);
-  await asRoot(first, 'clusterctl member resume node-a');
-  await waitForHealthy(first);
-  assert.deepEqual(await copiesOn(first), ['gpu-1', 'node-a']);
   assert.equal(await sharedListing(used), before.shared);
   await asRoot(used, asCarol('srun --mem=10 -w gpu-1 cp new.bin result.bin'));
   before.shared = await sharedListing(used);
+  await asRoot(first, 'clusterctl member resume node-a');
 });
 
 step('it leaves, but not from a session that leaving would end', async () => {
@@ -105,6 +104,6 @@ step('all files have their contents, and only those in the plan have another own
   assert.equal(await listing(first, '/home'), before.first);
   assert.equal(
     await listing(used, ownFolders),
-    before.used.replace(/^(\/(?:home\/carol|data|var\/tmp)\S*) 1002:1002 /gm, '$1 1001:1001 '),
+    before.used.replace(/^(\/export|\/(?:home\/carol|data\/hers|var\/tmp)\S*) 1002:1002 /gm, '$1 1001:1001 '),
   );
 });

@@ -261,6 +261,25 @@ test('a move leaves out a path that is too long, names its folder, and keeps the
   );
 });
 
+test('a move that is killed remembers what it has left out, and its originals come back instead of empty homes', async () => {
+  using bench = new Bench();
+  const old = `${bench.folder}/old${pendingSuffix}`;
+  const killed = async () => {
+    bench.shell(
+      `mkdir -p ${old}/home/{ada,bob}; cd ${old}/home; touch bob/{1..500}; cd ada; echo kept >f; ${makeLongPath}`,
+    );
+    const when = () => globSync(`${old}/.set-aside/home/ada`).length > 0;
+    assert.equal((await bench.run('move', input, { when })).state, 'running');
+  };
+  const input = { shared: { folder: bench.top, isMount: false }, source: old };
+  await killed();
+  assert.partialDeepStrictEqual((await bench.run('move', input)).result?.skipped, [{ area: 'home/ada' }]);
+  await killed();
+  const folders = [{ path: home, kind: 'home' as const, id: ada.uid }];
+  await bench.run('create-folders', { shared: { folder: old, isMount: false }, folders });
+  assert.equal(bench.shell(`cd ${old}/home/ada; cat f; find -name file -execdir cat {} +`), 'kept\ndeep\n');
+});
+
 test('a damaged repository fails the check, and a restore brings back the other files and no broken one', async () => {
   using bench = new Bench();
   atHome(bench, 'head -c 3M /dev/urandom >big; ln big linked; echo fine >small');

@@ -37,6 +37,9 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
     if (entry?.isCovered) return Object.values(issued).includes(basename(path));
     return entry && issued[path.startsWith(homesFolder) ? entry.uid : entry.gid] === basename(path);
   };
+  // A move that turns back has itself brought whatever the shared storage had.
+  if (settingsIn(view)?.move?.isReturn && (await listed(sharedFolder)).includes(stagingFolder))
+    return [...others, ...folders];
   const [foreign] = [...others, ...folders.filter(path => !isIssued(path))];
   if (foreign !== undefined) throw folderInUse(`${foreign} is not from this cluster`, 'move it elsewhere');
   return folders;

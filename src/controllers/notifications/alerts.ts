@@ -25,9 +25,16 @@ const unannounced: readonly ProblemCode[] = ['member-drained', 'operation-runnin
 /** Further members with a problem in the same check are only named. */
 const textsMax = 5;
 
-/** One member stays one problem while it turns from suspect to dead. A lasting warning must not hide a failure. */
-const keyOf = ({ check, member, code }: DescribedProblem) =>
-  `${check}:${member}${code === 'role-warning' ? ':warning' : ''}`;
+/** A member stays one problem while it turns from suspect to dead, and so does a role that keeps restarting. */
+const sameAs: Partial<Record<ProblemCode, ProblemCode>> = {
+  'member-suspect': 'member-dead',
+  'member-left': 'member-dead',
+  'role-starting': 'role-failing',
+};
+
+/** A mild problem that lasts must not hide a worse one. */
+const keyOf = ({ check, member, code, args }: DescribedProblem) =>
+  [check, member, sameAs[code] ?? code, ...('role' in args ? [args.role] : [])].join(':');
 
 function lineOf([check, all]: readonly [string, readonly DescribedProblem[]]): string {
   const others = all.slice(textsMax).map(({ member }) => member);

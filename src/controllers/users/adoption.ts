@@ -99,7 +99,7 @@ export function adoptionRequests(listFile: string, currentView: Context['view'])
     },
     async 'users.planRenumbering'(host, { counts, ...user }) {
       const { name } = (await currentView()).self;
-      const changes = await renumberingsOn(host, name, [user]);
+      const changes = await renumberingsOn(host, listFile, name, [user]);
       return { changes, places: counts ? await placesOf(host, changes, name) : [] };
     },
     async 'users.planCopy'(host, { name }) {
@@ -159,6 +159,7 @@ type Willing = Pick<User, 'name' | 'uid'> & { readonly renumberIn?: readonly str
 /** The changes that give these users their UID on this member. @throws ServiceError */
 export async function renumberingsOn(
   host: Host,
+  listFile: string,
   member: string,
   users: readonly Willing[],
 ): Promise<readonly Renumbering[]> {
@@ -166,14 +167,15 @@ export async function renumberingsOn(
     host,
     users.map(({ uid }) => String(uid)),
   );
-  return users.flatMap(user => {
+  const former = await Promise.all(users.map(({ name }) => formerAccount(host, listFile, name)));
+  return users.flatMap((user, at) => {
     const { changes, fixed } = planRenumbering(accounts, [user]);
     // Nobody has agreed to a change of the account that has the ID now, so that is only reported.
     if (fixed.length > 0 || changes.some(({ name }) => name !== user.name)) return [];
     const also = (user.renumberIn ?? [])
       .filter(each => each.startsWith(`${member}:`))
       .map(each => each.slice(member.length + 1));
-    return changes.map(each => ({ ...each, also }));
+    return changes.map(each => ({ ...each, also, formerHome: former[at]?.home }));
   });
 }
 

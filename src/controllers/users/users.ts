@@ -140,12 +140,12 @@ async function renumber(
   host: Host,
   member: string,
   users: readonly User[],
-  planFile: string,
+  { listFile, planFile }: Files,
 ): Promise<string> {
   const willing = users.filter(user => user.renumber);
   let waiting = await advancePlan(host, planFile);
   if (!waiting && willing.length > 0) {
-    await savePlan(host, planFile, await renumberingsOn(host, member, willing));
+    await savePlan(host, planFile, await renumberingsOn(host, listFile, member, willing));
     waiting = await advancePlan(host, planFile);
   }
   return [waiting?.text, waiting?.progress].filter(Boolean).join(': ');
@@ -181,7 +181,8 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
   const noted = (error: unknown) => void problems.push(messageOf(error));
   await reserveRange(host, true).catch(noted);
   await dropPlaceholders(host, wanted).catch(noted);
-  const renumbering = (await renumber(host, view.self.name, wanted.users, planFile).catch(noted)) ?? '';
+  const renumbering =
+    (await renumber(host, view.self.name, wanted.users, { listFile, planFile }).catch(noted)) ?? '';
   const folders = new Set([
     ...wanted.projects.map(({ name }) => `${projectsFolder}/${name}`),
     ...wanted.users.map(({ home }) => home).filter(isShared),

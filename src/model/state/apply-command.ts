@@ -179,7 +179,10 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
     'node-removed',
     atMs,
   );
+  // Its turn in an upgrade would never end.
+  const { [id]: _turn, ...members } = state.upgrade?.members ?? {};
   return {
+    ...(state.upgrade && { upgrade: { ...state.upgrade, members } }),
     nodes,
     operations,
     drains,

@@ -18,7 +18,7 @@ after(async () => {
 });
 
 const packages =
-  'dbus e2fsprogs iproute2 libnss-extrausers libpam-systemd openssh-server procps sudo ufw'.split(' ');
+  'dbus e2fsprogs iproute2 libnss-extrausers libpam-systemd login openssh-server procps sudo ufw'.split(' ');
 const person = (name: string, uid: number) =>
   `useradd -m -s /bin/bash -u ${uid} ${name}; echo ${name} >/home/${name}/notes; chown ${name}: /home/${name}/notes`;
 const as = (name: string, script: string) => `runuser -u ${name} -- bash -ec 'cd /tmp; ${script}'`;
@@ -232,7 +232,7 @@ step('user remove asks, and cancels the waiting jobs', async () => {
 
 step("a machine's own tools do not give out the IDs of the cluster, and a clash is reported", async () => {
   const { a, b } = world;
-  await asRoot(a, 'clusterctl project add vision --member ada; clusterctl project remove vision --yes');
+  await asRoot(a, 'clusterctl project add vision --member ada; clusterctl project remove vision');
   const ids = await asRoot(
     b,
     'useradd guest; groupadd guests; id -u guest; getent group guests | cut -d: -f3',
@@ -273,7 +273,7 @@ step(
     await asRoot(b, 'systemd-run --unit session --uid bob sleep infinity');
     const { exitCode, text } = await type(b, `${await invite()} --yes`);
     assert.equal(exitCode, 6, text);
-    assert.match(text, /because bob must get another UID/);
+    assert.match(text, /\/home\/bob: \d+ files .* will get the new ID.*because bob must get another UID/s);
     assert.equal(await asRoot(b, 'findmnt /cluster || pgrep slurmd || echo nothing'), 'nothing\n');
     await asRoot(b, 'systemctl stop session');
     await asRoot(a, 'clusterctl wait --for members=2 --for healthy');

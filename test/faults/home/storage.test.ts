@@ -125,7 +125,7 @@ test('a lab that shares /home itself keeps its homes there', async () => {
 
 test('a server that cannot be mounted stops no job, and the operator can turn back', async () => {
   const command = await a.spawn(['clusterctl', 'home', 'set', '100.64.0.99:/export', '--yes']);
-  await waitFor(() => command.stderr.some(line => /^node-.: mount\.nfs/.test(line)), {
+  await waitFor(() => command.stderr.some(line => /\(prepare\): node-.: mount\.nfs/.test(line)), {
     what: 'the command to say why it waits',
     timeoutMs: 240_000,
   });

@@ -66,7 +66,9 @@ export const homeListing = (host: Host) =>
 export const leaveFuseMount = (host: Host, name: string) =>
   shell(
     host,
-    `mount -i -t fuse -o fd=3,rootmode=40000,user_id=$(id -u ${name}),group_id=$(id -g ${name}) sshfs /cluster/home/${name} 3<>/dev/fuse`,
+    // mount(8) fails afterwards, because root cannot look at the mount.
+    `python3 -c 'import ctypes, os, sys; sys.exit(ctypes.CDLL(None).mount(b"sshfs", os.fsencode(sys.argv[1]), b"fuse", 0, sys.argv[2].encode()))' \\
+/cluster/home/${name} fd=3,rootmode=40000,user_id=$(id -u ${name}),group_id=$(id -g ${name}) 3<>/dev/fuse`,
   );
 
 /** Creates a file whose path has 5,000 bytes, which is more than PATH_MAX. */

@@ -81,5 +81,15 @@ test("an upgrade waits with a member's turn for a backup there, and excludes a n
     ['upgrade'],
   );
   assert.equal(applyCommand(state, wishes.rename, 11).refused, 'conflict');
+  const removed = applyCommand(
+    applyCommand(state, wishes.move, 11).state,
+    { kind: 'remove', node: 'a', atMs: 0 },
+    12,
+  ).state;
+  assert.equal(
+    blockerOf(removed, removed.operations.at(-1) ?? assert.fail()),
+    undefined,
+    'a removal ends the turn',
+  );
   assert.equal(refusalOf(running(wishes.rename), 'upgrade')?.kind, 'rename');
 });

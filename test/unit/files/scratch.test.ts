@@ -55,17 +55,17 @@ test('a folder goes as a whole after a month, unless a file in it was read, or i
 });
 
 testUnless(missingNamespaces())(
-  'with noatime, nothing of a user goes while she uses the machine',
+  'with noatime, data never goes, and a cache only once its user has been away',
   async t => {
     const cwd = await temporaryFolder(t);
     const module = new URL('../../../src/tasks/clean-scratch.ts', import.meta.url);
-    // The data is two seconds older than the last sign of her, and a month and one second older than the first cleaning.
+    // The files are two seconds older than the last sign of her, and a month and one second older than the first cleaning.
     const clean = (lateMs: number, isIdle: boolean) =>
       `"$0" -e "(await import('${module}')).cleanScratch({ folders: [{ path: '.', uid: ${uid}, isIdle: ${isIdle} }], nowMs: $at * 1000 + ${30 * dayMs + lateMs}, neededBytes: 0 })"; ${listing}`;
-    const script = `mount -t tmpfs -o noatime none .; cd "$PWD"; ${fileReadOn(0, 'data/f')}at=$(stat -c %Z data)
+    const script = `mount -t tmpfs -o noatime none .; cd "$PWD"; ${fileReadOn(0, '.cache/c')}${fileReadOn(0, 'data/f')}at=$(stat -c %Z data)
 sleep 2; mkdir .tmpdirs; ${clean(1000, true)}; ${clean(dayMs, false)}; ${clean(dayMs, true)}`;
     const args = ['--mount', 'bash', '-ec', script, process.execPath];
-    assert.equal(must('unshare', args, { cwd }), 'data/f\ndata/f\n\n');
+    assert.equal(must('unshare', args, { cwd }), '.cache/c data/f\n.cache/c data/f\ndata/f\n');
   },
 );
 

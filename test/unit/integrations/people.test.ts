@@ -47,7 +47,7 @@ test('each lasting problem is announced once, also by a new leader, and a short 
     eventsOf(['a', 'a', '', 'a', 'a b', 'a b', 'b', 'b', '', '']),
     '- attention - - - attention - - - healthy',
   );
-  assert.equal(eventsOf(['a', 'a', '', ''], { announced: ['members:a'] }), '- - - healthy');
+  assert.equal(eventsOf(['a', 'a', '', ''], { announced: ['members:a:member-dead'] }), '- - - healthy');
   assert.equal(eventsOf(['a', '', 'a', '', '']), '- - - - -');
   assert.equal(eventsOf(['a', 'a', 'a', ''], { isRebooting: true }), '- - - -');
 });
@@ -62,6 +62,21 @@ test('five machines that die in turn are each announced, and many that die toget
     alerts.next({ ...situation, nowMs: 60_000 })?.message?.text ?? '',
     /e has not responded.*also f, g\./,
   );
+});
+
+test('a lasting mild problem does not hide a worse one of the same member', () => {
+  const alerts = new Alerts();
+  let announced: readonly string[] = [];
+  const events = (['member-degraded', 'member-degraded', 'member-dead', 'member-dead'] as const).map(
+    (code, at) => {
+      const problem = { code, member: 'a', args: { seenMs: 0 } };
+      const problems = [{ ...problem, ...describe(problem) }];
+      const alert = alerts.next({ problems, announced, isRebooting: false, nowMs: at * 60_000 });
+      announced = alert?.announced ?? announced;
+      return alert?.message?.event;
+    },
+  );
+  assert.deepEqual(events, [undefined, 'attention', undefined, 'attention']);
 });
 
 test("each service gets its own format, in which a job's name cannot mention everybody", () => {

@@ -3,9 +3,11 @@
 # and drains the node. The script never touches /cluster or /scratch, where it could hang, and ends before BatchStartTimeout.
 : "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${verified:?}" "${refusal_mark:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
-# Only a failure keeps the job from starting. SLURM then drains the node, which the agent undoes when it finds the mark.
+# Only a failure keeps the job from starting. SLURM then drains the node, which the agent undoes when it finds a recent mark.
 refuse() {
-  : >"$refusal_mark"
+  date +%s >"$refusal_mark"
+  # Each further task of an array would be refused too.
+  [ -z "$SLURM_ARRAY_JOB_ID" ] || scontrol hold "$SLURM_ARRAY_JOB_ID" 2>/dev/null
   scontrol update JobId="$SLURM_JOB_ID" Comment="$1"
   scontrol notify "$SLURM_JOB_ID" "$1"
   scontrol requeuehold "$SLURM_JOB_ID" || scancel "$SLURM_JOB_ID"

@@ -2,6 +2,7 @@
 // resumes the node once the fault is gone. A drain that a person has made with scontrol stays until a person ends it.
 
 import { Backoff } from '../../../host/backoff.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { passesChecks } from '../../../model/checks.ts';
 import type { ServiceReport } from '../../../model/report.ts';
@@ -11,6 +12,8 @@ import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } 
 import { files } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';
+
+const refusalMs = 120_000;
 
 /** The reasons that slurmctld and slurmd 24.11 set (node_mgr.c, job_mgr.c, step_terminate_monitor.c). */
 const slurmReasons =
@@ -39,9 +42,8 @@ export class ForeignDrain {
       return {};
     }
     // The machine has no fault, and one user's job must not keep it from the others.
-    if (/^Prolog/.test(node.reason) && (await host.readFile(files.refusalMark))) {
+    if (/^Prolog/.test(node.reason) && (await hasJustRefused(host, view))) {
       await resumeInSlurm(host, node.name);
-      await host.removeFile(files.refusalMark);
       this.node = { ...node, words: [] };
       return {};
     }
@@ -85,3 +87,7 @@ export async function resumeInSlurm(host: Host, name: string): Promise<void> {
   const [node] = nodesFrom(await scontrol(host, ['--oneliner', 'show', 'node', name], /not found/i));
   if (node && isForeign(node)) await scontrol(host, ['update', `nodename=${name}`, 'state=resume']);
 }
+
+/** Several prologs may refuse their jobs at once, so the mark counts for a time, and not for one drain. */
+const hasJustRefused = async (host: Host, { wallMs }: ClusterView) =>
+  Math.abs(wallMs - 1000 * Number(await textOrEmpty(host, files.refusalMark))) < refusalMs;
