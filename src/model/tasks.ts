@@ -73,7 +73,7 @@ export const tasks = {
       nowMs: count,
       neededBytes: count,
     },
-    z.object({ freedBytes: count }),
+    z.object({ cleaned: list(text), freedBytes: count }),
   ),
   'find-owned': task(
     { changes: list(renumberingShape), budgetS: count },

@@ -87,6 +87,9 @@ async function removePackages(configDir: string, say: (text: string) => void): P
   const purged = unused.filter(name => ofSetup.includes(name));
   onTerminal([...aptGet, 'remove', ...unused], 'remove the packages');
   if (purged.length > 0) onTerminal(['dpkg', '--purge', ...purged], 'purge the packages');
+  // The package leaves this unit behind. systemctl fails if there is none.
+  for (const verb of unused.includes('nfs-common') ? ['stop', 'reset-failed'] : [])
+    await host.run('systemctl', [verb, 'run-rpc_pipefs.mount'], { timeoutMs: commandTimeoutMs });
   if (!(await host.which('sshd'))) await host.removeFile(keysOnlyFile);
 }
 

@@ -178,5 +178,5 @@ export async function cleanScratch({
     if (freedBytes >= neededBytes && spare.includes(entry)) break;
     if (!inUse.some(path => isWithin(path, entry.path)) && (await remove(entry))) freedBytes += entry.bytes;
   }
-  return { freedBytes };
+  return { cleaned: folders.map(({ path }) => path), freedBytes };
 }

@@ -214,7 +214,7 @@ step('a job is refused where its group has another meaning', async () => {
   assert.equal((await login('carol', a, 'sg cards -c "srun --mem=10 -w node-a id -gn"')).text, 'cards\n');
   await asRoot(a, 'scancel --user carol; groupdel cards');
   await asRoot(b, 'groupdel docker');
-  assert.equal((await login('carol', a, 'srun --mem=10 -w node-b hostname')).text, 'node-b\n');
+  assert.equal((await login('carol', a, 'srun --quiet --mem=10 -w node-b hostname')).text, 'node-b\n');
   await waitForHealthy(a);
 });
 

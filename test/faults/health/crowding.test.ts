@@ -178,10 +178,11 @@ step(
     await untilStatus(a, /users can change \/scratch/);
     await shell(worker, `chown -R root /scratch/.{cleaned,jobs}; chmod 755 /scratch`);
     await waitForHealthy(a);
-    // The agent cleans when it starts, each folder in a scope of its own.
-    const since = (await shell(worker, 'date +%s; systemctl restart node-agent')).trim();
-    const log = await untilOutput(worker, `journalctl -o cat --since @${since}`, /bash -s \/scratch\/eve/);
-    assert.doesNotMatch(log, /bash -s (?!\/scratch\/eve )/);
+    // The agent cleans when it starts.
+    const status = '/run/clusteros-tasks/clean-scratch/status.json';
+    await shell(worker, `rm -f ${status}; systemctl restart node-agent`);
+    const { result } = JSON.parse(await untilOutput(worker, `cat ${status}`, /"done"/));
+    assert.deepEqual(result.cleaned, ['/scratch/eve']);
     await waitForHealthy(a);
     await shell(worker, 'umount /scratch');
   },
