@@ -132,9 +132,10 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
   t.diagnostic(await guide.follow('Share the cluster fairly', shellOn(a, '/root')));
   const [first] = JSON.parse(await bob('clusterctl user usage -o json'));
   assert.ok(
-    first.user === 'ada' && first.gpuHours > 0 && first.coreHours > first.gpuHours && first.homeBytes > 0,
+    first.user === 'ada' && first.gpuHours > 0 && first.coreHours > first.gpuHours,
     JSON.stringify(first),
   );
+  assert.equal(first.homeBytes, null, 'only replicated folders know their sizes');
   assert.match(await ada('sacct -XnP -o alloctres | grep gpu'), /billing=17,/);
   assert.match(await ada('sudo -n whoami; groups'), /^root\n.*vision/);
   await shell(a, 'clusterctl user set ada --no-sudo --max-jobs 1');
