@@ -15,8 +15,10 @@ const keptMs = 30 * 86_400_000;
 const idleMs = 600_000;
 /** With relatime, the kernel records a read only once a day (mount(8)). */
 const relatimeMs = 86_400_000;
-/** A user can make a program hang. That costs only disk space, which the health checks watch. */
+/** For one program, and for all deletions of one user. She can make them hang, which must not keep the other folders from their turn. */
 const timeoutMs = 600_000;
+/** For each folder, so that one user cannot exhaust this program's memory. Further entries wait for a later run. */
+const entriesMax = 20_000;
 
 /** The folders whose entries go one by one. Every other entry at the top is data. */
 const containers: readonly (readonly [string, Kind])[] = [
@@ -79,6 +81,7 @@ async function entriesOf(owner: Entry['owner'], folder: string) {
         const [container = '', kind = 'data'] = containers.find(([name]) => isWithin(inside, name)) ?? [];
         const [name] = inside.slice(container === '' ? 0 : container.length + 1).split('/', 1);
         const path = [folder, container, name].filter(Boolean).join('/');
+        if (entries.size >= entriesMax && !entries.has(path)) return;
         const entry = entries.getOrInsertComputed(path, () => ({
           owner,
           path,
@@ -173,10 +176,14 @@ export async function cleanScratch({
     }
   }
   const inUse = pathsInUse();
+  const spentMs = new Map<Entry['owner'], number>();
   let freedBytes = 0;
-  for (const entry of [...expired, ...spare.toSorted((a, b) => a.usedAtMs - b.usedAtMs)]) {
-    if (freedBytes >= neededBytes && spare.includes(entry)) break;
-    if (!inUse.some(path => isWithin(path, entry.path)) && (await remove(entry))) freedBytes += entry.bytes;
+  for (const [at, entry] of [...expired, ...spare.toSorted((a, b) => a.usedAtMs - b.usedAtMs)].entries()) {
+    if (at >= expired.length && freedBytes >= neededBytes) break;
+    const [startMs, earlierMs] = [performance.now(), spentMs.get(entry.owner) ?? 0];
+    if (earlierMs >= timeoutMs || inUse.some(path => isWithin(path, entry.path))) continue;
+    if (await remove(entry)) freedBytes += entry.bytes;
+    spentMs.set(entry.owner, earlierMs + performance.now() - startMs);
   }
   return { cleaned: folders.map(({ path }) => path), freedBytes };
 }

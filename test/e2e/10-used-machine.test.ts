@@ -86,7 +86,6 @@ step('the machine is renamed, and takes over the shared folders with its copy', 
   await untilOutput(used, 'cat /proc/drbd', /ro:Primary/);
   assert.equal(await sharedListing(used), before.shared);
   await asRoot(used, asCarol('srun --mem=10 -w gpu-1 cp new.bin result.bin'));
-  before.shared = await sharedListing(used);
   await asRoot(first, 'clusterctl member resume node-a');
 });
 
@@ -95,6 +94,7 @@ step('it leaves, but not from a session that leaving would end', async () => {
   const { exitCode, text } = await attempt(used, "runuser -l dan -c 'cd /; sudo clusterctl leave --yes'");
   assert.equal(exitCode, 2, text);
   assert.match(text, /leaving deletes the account dan/);
+  before.shared = await sharedListing(used);
   await asRoot(used, 'clusterctl leave --yes --keep-packages');
   await waitForHealthy(first);
 });

@@ -13,6 +13,7 @@ import {
   reachOf,
   sockets,
 } from '../harness/cluster/documented-ports.ts';
+import { untilOutput } from '../harness/cluster/observe.ts';
 import { control } from '../harness/cluster/systemd-cluster.ts';
 import { configureLine } from '../harness/configure.ts';
 import { asRoot, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
@@ -74,20 +75,18 @@ step(
 
 step("no other process has the agent's files, and no process of a user has its environment", async t => {
   const host = await controllerOf(lab);
-  // The scratch cleaner runs with eve's UID when the agent starts. She gives it enough work to catch it, and stops it.
-  await login('eve', host, 'cd /scratch/eve; touch file{1..3000}');
+  // The scratch cleaner runs find with eve's UID when the agent starts. This keeps one such process to look at.
+  host.writeFile(
+    '/usr/local/bin/find',
+    '#!/bin/sh\n[ "$1" != /scratch/eve ] || [ -e /tmp/caught ] || { echo $$ >/tmp/caught; kill -STOP $$; }\nexec /usr/bin/find "$@"\n',
+    { mode: 0o755 },
+  );
   host.writeFile(
     '/run/systemd/system/node-agent.service.d/mark.conf',
     '[Service]\nEnvironment=AGENT_ONLY=1\n',
   );
-  const caught = login(
-    'eve',
-    host,
-    `for _ in {1..1200}; do pid=$(pgrep --oldest --uid eve --full '^bash -s') && break; sleep 0.05; done; kill -STOP $pid; echo $pid`,
-  );
   await shell(host, 'systemctl daemon-reload; systemctl restart node-agent');
-  const cleaner = (await caught).trim();
-  assert.match(cleaner, /^\d+$/);
+  const cleaner = (await untilOutput(host, 'cat /tmp/caught', /^\d+\n$/)).trim();
   await waitForHealthy(host);
   const agent = (await shell(host, 'systemctl show -P MainPID node-agent')).trim();
   /** The processes whose paths in /proc a script prints. It runs twice, because a child has all descriptors for an instant after fork(2). */
@@ -112,7 +111,7 @@ step("no other process has the agent's files, and no process of a user has its e
       '600\n',
     );
   });
-  assert.equal(await login('eve', host, `kill -KILL ${cleaner}; rm /scratch/eve/file*`), '');
+  assert.equal(await login('eve', host, `kill -KILL ${cleaner}`), '');
 });
 
 step('a user can fill neither the scratch space nor /run', async () => {
