@@ -18,7 +18,7 @@ import { sharedFolder, volumesFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import { type InputOf, type OutputOf, pendingSuffix, type Shared } from '../model/tasks.ts';
 import { ensureParents } from './create-folders.ts';
-import { Folder } from './folder.ts';
+import { Folder, namesIn } from './folder.ts';
 import { Merge, Tally } from './merge.ts';
 import { keepOriginals, parents, putBack, setAside, skippedIn } from './set-aside.ts';
 import { discard, isStorageError, mountPrivately, stagingFor, stream, topOf, type Work } from './work.ts';
@@ -173,13 +173,17 @@ async function copy(
 
 /** cp leaves the beginning of a file that it could not copy to the end. */
 async function dropIncomplete(from: string, into: string): Promise<void> {
-  await stream(['find', into, '-type', 'f', '-printf', '%P\\0'], {
+  using staged = Folder.open(into);
+  await stream(['find', into, '-type', 'f', '-printf', '%s %P\\0'], {
     separator: '\0',
     encoding: 'latin1',
-    onOutput(path) {
-      const at = (top: string) => bytesOf(`${rawOf(top)}/${path}`);
-      if (lstatSync(at(from), { throwIfNoEntry: false })?.size !== lstatSync(at(into)).size)
-        unlinkSync(at(into));
+    onOutput(record) {
+      const path = record.slice(record.indexOf(' ') + 1);
+      const original = lstatSync(bytesOf(`${rawOf(from)}/${path}`), { throwIfNoEntry: false });
+      if (original?.size === Number.parseInt(record, 10)) return;
+      // cp could name the original, but the path of the copy may be longer than PATH_MAX.
+      using parent = staged.descend(namesIn(dirname(path)));
+      unlinkSync(parent.at(basename(path)));
     },
   });
 }
