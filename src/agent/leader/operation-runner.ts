@@ -141,7 +141,8 @@ class Run {
     this.#attempt.errors += 1;
     if (left && this.#waitedMs < undoLimitMs) return false;
     const text = oneLine(left ? `${detail}, but its work may go on: ${left}` : detail);
-    return await this.#record(operation, { state: 'failed', detail: text }, reason);
+    const ending = left && reason === 'cancelled' ? 'not-undone' : reason;
+    return await this.#record(operation, { state: 'failed', detail: text }, ending);
   }
 
   /** Changes the present step. Resolves with false after a refusal; the step then runs again, here or on the next leader. */

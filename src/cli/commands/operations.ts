@@ -65,10 +65,12 @@ async function cancel(
     return own()?.outcome === 'running' ? `waiting for operation ${id} to stop` : undefined;
   });
   if (late) throw new CliError(exitCode.timedOut, `timed out ${late}`, 'run "clusterctl operations -w"');
-  if (own()?.outcome === 'done')
+  const ended = own();
+  if (ended?.reason === 'not-undone') throw new CliError(exitCode.failed, operationText(ended));
+  if (ended?.outcome === 'done')
     throw new CliError(exitCode.failed, `operation ${id} was too far, and has finished`);
   shell.stdout.write(`Cancelled operation ${id}.\n`);
-  if (own()?.kind !== 'move-storage') return;
+  if (ended?.kind !== 'move-storage') return;
   // The leader opens the move that takes the files back a moment later.
   await patiently(session, session.timeoutMs, async () => {
     const isMoving = (await client.listMembers()).members.some(({ drainReasons }) => 'home' in drainReasons);

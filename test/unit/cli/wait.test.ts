@@ -148,3 +148,13 @@ test('a change of settings prints its progress, and stops when it is finished', 
   await setImmediate();
   assert.equal(stderr, 'atlas: create the volume\n');
 });
+
+for (const [reason, code, stdout] of [
+  ['cancelled', 0, 'Cancelled operation 9.\n'],
+  ['not-undone', 1, ''],
+] as const)
+  test(`a cancel that ends as ${reason} exits with ${code}`, async () => {
+    const listOperations = { operations: [operation(9, 'atlas', 'failed', { kind: 'backup', reason })] };
+    const result = await clusterctlWith({ cancelOperation: {}, listOperations }, 'operations cancel 9');
+    assert.deepEqual([result.code, result.stdout], [code, stdout]);
+  });
