@@ -77,7 +77,7 @@ export interface Host {
   accepts(ip: string, port: number, timeoutMs: number): Promise<boolean>;
   /** How long the handshake of a TCP connection to this address takes, by the kernel's clock; undefined if it fails within `timeoutMs`. */
   roundTripMs(ip: string, port: number, timeoutMs: number): Promise<number | undefined>;
-  /** Sends a signal. Resolves with false if the process no longer exists. */
+  /** Sends a signal. Resolves with false if the process had already ended. */
   signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGUSR2'): Promise<boolean>;
   pause(durationMs: number): Promise<void>;
 }
@@ -148,9 +148,11 @@ export function realHost(): Host {
     roundTripMs: (...args) =>
       onceConnected(...args, socket => roundTripOf(Reflect.get(socket, '_handle').fd)),
     async signal(pid, name) {
+      // kill(2) also succeeds for a zombie. It gets the signal all the same, because other threads of it may still run.
+      const wasAlive = liveProcess(pid) !== undefined;
       try {
         process.kill(pid, name);
-        return true;
+        return wasAlive;
       } catch (error) {
         if (codeOf(error) === 'ESRCH') return false;
         throw error;
@@ -222,13 +224,20 @@ async function runningPid(pidFile: string, program: string): Promise<number | un
     : undefined;
 }
 
-/** The UID of a process; undefined unless it runs `program`. Unlike others in /proc, this file never waits for the process (proc_pid_status(5)). */
+/** The UID of a process; undefined unless it runs `program`. */
 function uidRunning(pid: number, program: string): number | undefined {
+  const found = liveProcess(pid);
+  // The kernel keeps 15 characters of the name.
+  return found?.name === program.slice(0, 15) ? found.uid : undefined;
+}
+
+/** Undefined if the process has ended. Unlike others in /proc, this file never waits for the process (proc_pid_status(5)). */
+function liveProcess(pid: number): { name: string; uid: number } | undefined {
   try {
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-    const [, name, state = '', uid] = /^Name:\t([^\n]*)\n.*?State:\t(\S).*?\nUid:\t(\d+)/s.exec(status) ?? [];
-    // The kernel keeps 15 characters of the name.
-    return name === program.slice(0, 15) && !'ZX'.includes(state) ? Number(uid) : undefined;
+    const [, name = '', state = '', uid] =
+      /^Name:\t([^\n]*)\n.*?State:\t(\S).*?\nUid:\t(\d+)/s.exec(status) ?? [];
+    return 'ZX'.includes(state) ? undefined : { name, uid: Number(uid) };
   } catch {
     return undefined;
   }

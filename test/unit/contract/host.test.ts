@@ -9,6 +9,7 @@ import {
   mkdir,
   mkdtemp,
   readdir,
+  readFile,
   rm,
   stat,
   symlink,
@@ -87,6 +88,21 @@ test('a command that hangs is killed, and a daemon that keeps the pipes open doe
   assert.match(hung.stderr, /sleep did not finish within 100 ms$/);
   const { exitCode, stdout } = await host.run('sh', ['-c', 'sleep 3 & echo started'], { timeoutMs: 2000 });
   assert.deepEqual([exitCode, stdout], [0, 'started\n']);
+});
+
+test('a process that has ended is gone, also while its parent has not collected it', async t => {
+  const host = realHost();
+  // sleep never calls wait(2), so the child that it inherits from the shell stays a zombie.
+  const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
+  t.after(() => parent.kill('SIGKILL'));
+  const pid = Number(await once(parent.stdout, 'data'));
+  const areAsleep = async () =>
+    (await host.isRunning(pid, 'sleep')) && host.isRunning(parent.pid ?? 0, 'sleep');
+  for (let i = 0; i < 3000 && !(await areAsleep()); i++) await host.pause(10);
+  assert.equal(await host.signal(pid, 'SIGKILL'), true);
+  for (let i = 0; i < 3000 && (await host.isRunning(pid, 'sleep')); i++) await host.pause(10);
+  assert.match(await readFile(`/proc/${pid}/status`, 'utf8'), /^State:\tZ/m);
+  assert.equal(await host.signal(pid, 'SIGTERM'), false);
 });
 
 test('a command receives its input', async () => {
