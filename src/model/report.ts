@@ -40,6 +40,9 @@ const conditions = [
 ] as const;
 export type Condition = (typeof conditions)[number];
 
+/** An SSH host key, as in known_hosts (sshd(8)). */
+export const hostKey = z.string().regex(/^ssh-ed25519 [A-Za-z0-9+/]{68}$/);
+
 /** What a role has observed. Each role fills in only its own fields. */
 const status = z
   .object({
@@ -51,6 +54,7 @@ const status = z
     foreignDrain: safeText,
     /** The addresses of the member outside the cluster's network. */
     addresses: list(safeText),
+    hostKey,
     /** The ID of a member at the same site; absent if the member has the tag, or is the first one there. */
     near: safeText,
     /** Why the member can have no copy of the shared folders. The text continues its name. */

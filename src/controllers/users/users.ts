@@ -25,13 +25,14 @@ import {
   verifiedFolder,
   withProjectGroups,
 } from '../../model/users.ts';
-import type { ClusterView } from '../../model/view.ts';
+import { type ClusterView, isOnLoopback } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import { matchAccounts, systemGroups } from './accounts.ts';
 import { adoptionRequests, planRenumberings, renumberingsOn } from './adoption.ts';
 import { matchHomes } from './homes.ts';
+import { keepMemberSsh, ownHostKey, sshMembers } from './member-ssh.ts';
 import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
 import { dropPlaceholders, keepPlaceholders, reserveRange } from './reserved-ids.ts';
 import { loginProblems, matchSshKeys, removeSshKeys, sshdFiles, withSshKeys } from './ssh-keys.ts';
@@ -59,6 +60,7 @@ export function usersController({
     async withdraw(host) {
       await markVerified(host, []);
       await removeSshKeys(host);
+      await keepMemberSsh(host, [], []);
       if (await textOf(host, listFile)) await matchSudo(host, []);
       const problems = await matchAccounts(host, listFile, noUsers);
       if (problems.length > 0) throw new Error(problems.join('; '));
@@ -70,7 +72,8 @@ export function usersController({
       {
         name: 'accounts',
         restMs: () => accountsRestMs,
-        watch: accountFiles,
+        watch: async host =>
+          `${await accountFiles(host)}${await ownHostKey(host)}${JSON.stringify(await sshMembers(host, (await currentView()).nodes))}`,
         pass: (host, view) => pass(host, view, { listFile, planFile: `${configDir}/renumber.json` }),
       },
     ],
@@ -206,6 +209,8 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
   const mayLogIn = (user: User) =>
     !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
   await matchSshKeys(host, users.filter(mayLogIn));
+  if (!isOnLoopback(view))
+    await keepMemberSsh(host, await sshMembers(host, view.nodes), users.filter(mayLogIn));
   const lacksFolders = homes.missing.length > 0 || (entries?.size ?? -1) < folders.size;
   return { users, problems: [...problems, ...homes.problems], renumbering, lacksFolders, clashes };
 }
@@ -214,8 +219,14 @@ async function pass(host: Host, view: ClusterView, files: Files): Promise<readon
   const decided = view.settings[service];
   // No operator has ever added a user.
   if (!decided) return [];
+  const hostKey = await ownHostKey(host);
   const report = (change: Partial<ServiceReport>) => [
-    { ...readyReport(service, 'accounts'), ...change, detail: oneLine(change.detail ?? '') },
+    {
+      ...readyReport(service, 'accounts'),
+      ...change,
+      ...(hostKey && { status: { ...change.status, hostKey } }),
+      detail: oneLine(change.detail ?? ''),
+    },
   ];
   const failing = (reason: string, detail: string) =>
     report({ state: 'failing', step: 'accounts', reason, detail });

@@ -107,6 +107,7 @@ async function pass(host: MemoryHost, settings: unknown, home?: unknown) {
   const others = home === undefined ? {} : { home: { version: 8, settings: home } };
   const view = {
     self: { name: 'atlas' },
+    nodes: [],
     settings: { users: { version: 7, settings }, ...others },
   } as unknown as ClusterView;
   const [report] = (await integration.roleGroups[0]?.pass(host, view)) ?? [];
