@@ -15,6 +15,8 @@ const definitions = {
   posix_spawnattr_setsigdefault: { arguments: [pointer, pointer], return: int },
   posix_spawnp: { arguments: [pointer, pointer, pointer, pointer, pointer, pointer], return: int },
   waitpid: { arguments: [int, pointer, int], return: int },
+  getxattr: { arguments: [pointer, pointer, pointer, size], return: 'int64' },
+  setxattr: { arguments: [pointer, pointer, pointer, size, int], return: int },
   malloc_trim: { arguments: [size], return: int },
   unshare: { arguments: [int], return: int },
   socket: { arguments: [int, int, int], return: int },
@@ -151,4 +153,15 @@ export function roundTripOf(fd: number): number | undefined {
   libc().c.getsockopt(fd, IPPROTO_TCP, TCP_INFO, info, Uint32Array.of(info.byteLength));
   // The field tcpi_rtt is in microseconds.
   return (info[17] ?? 0) / 1000 || undefined;
+}
+
+/** Copies an extended attribute (xattr(7)) of up to 4 KiB. Does nothing if `from`, or its file system, has none. @throws Error with a code */
+export function copyAttribute(from: Buffer, to: Buffer, name: string): void {
+  const terminated = (text: Buffer) => Buffer.concat([text, Buffer.alloc(1)]);
+  const [key, value] = [terminated(Buffer.from(name)), Buffer.alloc(4096)];
+  const length = libc().c.getxattr(terminated(from), key, value, BigInt(value.length));
+  if (length < 0) {
+    const error = systemError('getxattr');
+    if (error.code !== 'ENODATA' && error.code !== 'ENOTSUP') throw error;
+  } else if (libc().c.setxattr(terminated(to), key, value, length, 0) !== 0) throw systemError('setxattr');
 }

@@ -9,7 +9,7 @@ import { homeUsage } from './home.ts';
 import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadShape } from './jobs.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
-import { copiedHome, surveyShape as filesSurvey } from './tasks.ts';
+import { copiedHome, surveyShape as filesSurvey, repairedProject } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
 import { hoursShape, workloadShape } from './workload.ts';
 
@@ -151,6 +151,11 @@ const files = {
   'home.checkPath': request(z.object({ path: text.startsWith('/'), mark: text }), text),
   /** Fails unless the member can mount this NFS export, and write to it. */
   'home.tryMount': request(z.object({ storage: text }), none),
+  /** The member starts at the first request with this `id`. `uid` is the user who asks; 0 for an administrator. */
+  'home.repairProject': request(
+    z.object({ name: accountName, uid: count, id: text }),
+    taskStatus.extend({ result: repairedProject.optional() }),
+  ),
   /** Whether the member has files of its own to move, or is moving any. */
   'home.hasFilesToMove': request(none, z.boolean()),
   'backup.save': request(forStep.extend({ creates: z.boolean() }), taskStatus),

@@ -1,4 +1,4 @@
-// The text that a user signs with munge(1) to look at backups, restore files or read a job's output. A credential is good only for the request that it contains.
+// The text that a user signs with munge(1) to look at backups, restore files, repair a project or read a job's output. A credential is good only for the request that it contains.
 import type { RestoreRequest } from './backup.ts';
 
 export type SignedRequest =
@@ -6,12 +6,14 @@ export type SignedRequest =
   | 'status'
   | { readonly versionsOf: string }
   | { readonly outputOf: string }
+  | { readonly repairOf: string }
   | RestoreRequest;
 
 export function signedText(request: SignedRequest): string {
   if (typeof request === 'string') return JSON.stringify([request]);
   if ('versionsOf' in request) return JSON.stringify(['versions', request.versionsOf]);
   if ('outputOf' in request) return JSON.stringify(['output', request.outputOf]);
+  if ('repairOf' in request) return JSON.stringify(['repair', request.repairOf]);
   const { path, to, backup, overwrite, dryRun } = request;
   return JSON.stringify(['restore', path, to, backup, overwrite, dryRun]);
 }

@@ -56,6 +56,15 @@ const formerHome = { shared, account, member: text, from: text, to: text };
 /** `folder` has what is not in the home itself; empty if there is none. `skipped` entries could not be copied. */
 export const copiedHome = z.object({ isFirst: z.boolean(), folder: text, skipped: count, cause: text });
 
+/** Only their owners may share the `withheld` entries. `cause` says why the first of the `failed` ones has. `repositories` are git's. */
+export const repairedProject = z.object({
+  changed: count,
+  withheld: count,
+  failed: count,
+  cause: text,
+  repositories: list(text),
+});
+
 export const surveyShape = amountShape.extend({ tooLong: list(amountShape.extend({ path: text })) });
 
 export const tasks = {
@@ -82,6 +91,8 @@ export const tasks = {
   renumber: task(renumberingShape.shape, z.null()),
   'plan-copy': task(formerHome, text),
   'copy-home': task(formerHome, copiedHome),
+  /** `askerUid` is 0 for an administrator. */
+  'repair-project': task({ shared, name: text, gid: count, askerUid: count }, repairedProject),
   /** Proves that root can write to a file system. */
   'try-mount': task({ storage: mountable }, z.null()),
   /** Moves all files of a folder or of another file system into the shared folders. Answers with the place that keeps the originals,

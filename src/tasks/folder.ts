@@ -102,6 +102,14 @@ export class Folder implements Disposable {
     );
   }
 
+  /** Opens an entry of any type only to refer to it. A link is not followed. */
+  pinned(name: string): Folder {
+    return new Folder(
+      this.act(() => openSync(this.at(name), O_PATH | constants.O_NOFOLLOW)),
+      this.account,
+    );
+  }
+
   /** Opens the folder at the end of `names`. @param before is called for each name, before it is opened */
   descend(names: readonly string[], before = (_parent: Folder, _name: string) => {}): Folder {
     let folder = Folder.open(this.at().toString(), this.account);

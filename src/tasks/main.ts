@@ -13,6 +13,7 @@ import { move, tryMount } from './move.ts';
 import { prune } from './prune.ts';
 import { readQuotas, setQuotas } from './quotas.ts';
 import { findOwned, renumber } from './renumber.ts';
+import { repairProject } from './repair-project.ts';
 import { forgetSecrets } from './restic.ts';
 import { restore } from './restore.ts';
 import { room, survey } from './survey.ts';
@@ -30,6 +31,7 @@ const runners: {
   renumber,
   'plan-copy': planCopy,
   'copy-home': copyHome,
+  'repair-project': repairProject,
   'try-mount': tryMount,
   move,
   'set-quotas': setQuotas,

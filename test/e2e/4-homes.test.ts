@@ -195,6 +195,28 @@ step("the members of a project change each other's files", async () => {
   assert.match((await attempt(c, `runuser -u nobody -- ls ${project}`)).text, /Permission denied/);
 });
 
+step('one command of a member repairs what was brought into the project', async () => {
+  await atHome(
+    b,
+    `umask 022; git init -q code; echo ada >code/file; cp -r code ${project}/cp; rsync -a code/ ${project}/rsync
+mkdir ${project}/tar; tar -cC code . | tar -xpC ${project}/tar; mv code ${project}/mv; install -m 600 /dev/null ${project}/private`,
+  );
+  const change = (name: string) => `echo bob >>${name}/file; touch ${name}/new; git -C ${name} add .`;
+  await assert.rejects(asBob(change('mv')));
+  assert.match(await asBob('clusterctl project repair vision 2>&1'), /Left out 1 that are private/);
+  // NFS caches modes for some seconds.
+  for (const name of ['cp', 'rsync', 'tar', 'mv'])
+    await untilOutput(
+      c,
+      `runuser -u bob -- sh -ec 'cd ${project}; umask 077; ${change(name)}; echo done'`,
+      /^done/,
+    );
+  await atHome(
+    b,
+    `cd ${project}; for each in cp rsync tar mv; do echo ada >>$each/new; done; rm -rf cp rsync tar mv private`,
+  );
+});
+
 step('quotas limit a home and a project, each by itself', async () => {
   const usage = await guide.follow('Limit the space of a user or a project', shellOn(a, '/root'), {
     values: { '100G': '30M', '2T': '50M' },

@@ -25,7 +25,7 @@ import { getRunResult, getSupportFiles, readLog, runCommand } from '../handlers/
 import { leaveCluster, renameMember } from '../handlers/departures.ts';
 import { sendEvents, watch } from '../handlers/events.ts';
 import { compareCopies, useCopy } from '../handlers/home-copies.ts';
-import { checkDisk, homeUsageOf, moveDisk } from '../handlers/homes.ts';
+import { checkDisk, homeUsageOf, moveDisk, repairProject } from '../handlers/homes.ts';
 import { invite } from '../handlers/invite.ts';
 import { getJob, getLoad, listJobs } from '../handlers/job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
@@ -102,6 +102,7 @@ export const requests: {
   ListBackups: ['viewer', forwards.calls(listBackups)],
   RestoreFiles: ['viewer', forwards.calls(restoreFiles)],
   GetRestoreStatus: ['viewer', forwards.calls(getRestoreStatus)],
+  RepairProject: ['viewer', forwards.calls(repairProject)],
   CancelJob: ['viewer', cancelJob],
   ListOperations: ['viewer', async ({ agent }) => operationsOf(agent)],
   WatchOperations: ['viewer', watches.streams(({ agent }, call) => watch(agent, call, operationsOf))],

@@ -36,6 +36,8 @@ import type { MemberAccount as _clusteros_v1_MemberAccount, MemberAccount__Outpu
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
 import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
 import type { RemoveUserRequest as _clusteros_v1_RemoveUserRequest, RemoveUserRequest__Output as _clusteros_v1_RemoveUserRequest__Output } from './clusteros/v1/RemoveUserRequest.ts';
+import type { RepairProjectRequest as _clusteros_v1_RepairProjectRequest, RepairProjectRequest__Output as _clusteros_v1_RepairProjectRequest__Output } from './clusteros/v1/RepairProjectRequest.ts';
+import type { RepairProjectResponse as _clusteros_v1_RepairProjectResponse, RepairProjectResponse__Output as _clusteros_v1_RepairProjectResponse__Output } from './clusteros/v1/RepairProjectResponse.ts';
 import type { RestoreClusterRequest as _clusteros_v1_RestoreClusterRequest, RestoreClusterRequest__Output as _clusteros_v1_RestoreClusterRequest__Output } from './clusteros/v1/RestoreClusterRequest.ts';
 import type { RestoreClusterResponse as _clusteros_v1_RestoreClusterResponse, RestoreClusterResponse__Output as _clusteros_v1_RestoreClusterResponse__Output } from './clusteros/v1/RestoreClusterResponse.ts';
 import type { RestoreFilesRequest as _clusteros_v1_RestoreFilesRequest, RestoreFilesRequest__Output as _clusteros_v1_RestoreFilesRequest__Output } from './clusteros/v1/RestoreFilesRequest.ts';
@@ -91,6 +93,8 @@ export interface ProtoGrpcType {
       Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
       PlaceEffect: EnumTypeDefinition
       RemoveUserRequest: MessageTypeDefinition<_clusteros_v1_RemoveUserRequest, _clusteros_v1_RemoveUserRequest__Output>
+      RepairProjectRequest: MessageTypeDefinition<_clusteros_v1_RepairProjectRequest, _clusteros_v1_RepairProjectRequest__Output>
+      RepairProjectResponse: MessageTypeDefinition<_clusteros_v1_RepairProjectResponse, _clusteros_v1_RepairProjectResponse__Output>
       RestoreClusterRequest: MessageTypeDefinition<_clusteros_v1_RestoreClusterRequest, _clusteros_v1_RestoreClusterRequest__Output>
       RestoreClusterResponse: MessageTypeDefinition<_clusteros_v1_RestoreClusterResponse, _clusteros_v1_RestoreClusterResponse__Output>
       RestoreFilesRequest: MessageTypeDefinition<_clusteros_v1_RestoreFilesRequest, _clusteros_v1_RestoreFilesRequest__Output>

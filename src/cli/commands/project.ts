@@ -1,18 +1,24 @@
 // `clusterctl project`: folders in /cluster/projects that several users share. Projects are part of the configuration.
 
+import { randomUUID } from 'node:crypto';
 import type { ClusterConfig } from '../../model/config.ts';
+import { counted } from '../../model/counted.ts';
 import { projectsFolder } from '../../model/folders.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
+import { runLocal } from '../local-program.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
+import { untilDone } from '../progress.ts';
 import { quotaField, quotaOption } from '../quota.ts';
 import { changeConfig, configOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { credentialFor } from './backup-repository.ts';
 
 const examples = `Examples:
   clusterctl project add vision --member ada bob   # create /cluster/projects/vision
   clusterctl project set vision --member cem --remove-member bob
+  clusterctl project repair vision                 # after bringing files into it
   clusterctl project list
 `;
 
@@ -59,6 +65,48 @@ export function addProject(program: Verb): void {
   change('remove', 'Remove all members from a project. Keeps its folder and its files.').run(
     (session, { dryRun }, name: string) => changeProject(session, dryRun, name, () => []),
   );
+  project
+    .verb(
+      'repair',
+      "Let all members change the files that were copied or moved into a project, and let your git trust the project's repositories.",
+      ['table'],
+    )
+    .argument('<PROJECT>', 'name of the project')
+    .run((session, _flags, name: string) => repair(session, name));
+}
+
+/** Resolves with exit code 6 if some entries could not be changed. */
+async function repair(session: Session, name: string): Promise<number> {
+  const id = randomUUID();
+  const ask = async () =>
+    session.client.repairProject({ name, id, credential: await credentialFor(session, { repairOf: name }) });
+  let result = await ask();
+  await untilDone(session, Number.POSITIVE_INFINITY, async () => {
+    result = await ask();
+    return result.state === 'running' ? `repairing: ${result.text}` : undefined;
+  });
+  const { state, text, changed, withheld, failed, cause, repositories } = result;
+  if (state !== 'done') throw new CliError(exitCode.failed, text);
+  const lines = [
+    `Shared ${counted(changed, 'file')} with the members of ${name}.`,
+    ...(await trust(session, repositories)).map(path => `Your git now trusts ${path}.`),
+    withheld > 0 &&
+      `Left out ${withheld} that are private or have a second name. To share them, their owners run this command.`,
+    failed > 0 && `Could not change ${failed} (${cause}).`,
+  ];
+  for (const line of lines) if (line) note(session.shell, line);
+  return failed > 0 ? exitCode.unhealthy : exitCode.done;
+}
+
+/** git refuses another user's repository, because its hooks would run as the caller (git-config(1), safe.directory). Root never trusts one. */
+async function trust(session: Session, repositories: readonly string[]): Promise<readonly string[]> {
+  if (!session.isLocalUser || repositories.length === 0) return [];
+  const setting = (...args: string[]) => runLocal(session, ['git', 'config', '--global', ...args]);
+  // This fails while the setting has no value.
+  const known = (await setting('--get-all', 'safe.directory').catch(() => '')).split('\n');
+  const added = repositories.filter(path => !known.includes(path));
+  for (const path of added) await setting('--add', 'safe.directory', path);
+  return added;
 }
 
 async function add(

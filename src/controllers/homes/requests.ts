@@ -1,18 +1,22 @@
 // Measures the shared folders, and checks a copy, a disk or another storage, when the leader or an operator asks.
 
 import { CostlyAnswers } from '../../host/costly-answers.ts';
-import { spaceInHome } from '../../host/home-mount.ts';
+import { sharedIn, spaceInHome } from '../../host/home-mount.ts';
+import type { Host } from '../../host/host.ts';
 import { Task } from '../../host/tasks.ts';
 import { differingFiles } from '../../integrations/drbd/differences.ts';
 import { checkDisk, formatDisk, mountDisk } from '../../integrations/drbd/disk.ts';
 import { isInSync } from '../../integrations/drbd/drbd.ts';
 import { Image, imageFolder, spareGib } from '../../integrations/drbd/image.ts';
 import { softwareObstacle } from '../../integrations/drbd/requirements.ts';
+import { exportedFolder, volumeUnit } from '../../integrations/nfs/server.ts';
 import { surveyBudgetS, surveyTimeoutS } from '../../model/file-plan.ts';
-import { type HomeUsage, isPath, sharedFolder, storageInUse } from '../../model/home.ts';
-import { placeOn } from '../../model/placement.ts';
+import { type HomeUsage, isPath, projectsFolder, sharedFolder, storageInUse } from '../../model/home.ts';
+import { isServedHere, placeOn } from '../../model/placement.ts';
+import type { RequestOf } from '../../model/requests.ts';
 import { everyCopyOf } from '../../model/state/storage.ts';
 import type { OutputOf } from '../../model/tasks.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { wantedFolders } from './entries.ts';
@@ -35,8 +39,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
   const neededBytes = async () => ((await currentView()).storage.volume?.sizeGib ?? 1) * 2 ** 30;
   return {
     async 'home.usage'(host, { isRecent }) {
-      const view = await currentView();
-      const read = () => usageOn(host, view, wantedFolders(view));
+      const read = () => currentView().then(view => usageOn(host, view, wantedFolders(view)));
       return await (isRecent ? recent.get('usage', read) : read());
     },
     async 'home.survey'(host, { isRecent }) {
@@ -108,7 +111,25 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       const mountable = await mountableOf(host, await currentView(), request.storage, false);
       await new Task(host, 'try-mount').answer({ storage: mountable }, taskTimeoutS);
     },
+    'home.repairProject': async (host, request) => repairProject(host, await currentView(), request),
     'home.hasFilesToMove': async host =>
       (await pendingFolders(host)).length > 0 || (await isMovingForEarlier(host, await currentView())),
   };
+}
+
+async function repairProject(
+  host: Host,
+  view: ClusterView,
+  { name, uid, id }: RequestOf<'home.repairProject'>,
+) {
+  const project = wantedFolders(view).find(({ path }) => path === `${projectsFolder}/${name}`);
+  if (!project) throw new Error(`project ${name} not found`);
+  // Only the server's own file system takes an ACL. The task must not keep the volume from moving.
+  const [shared, properties] = isServedHere(view)
+    ? [{ folder: exportedFolder, isMount: false }, [`PartOf=${volumeUnit}`, `After=${volumeUnit}`]]
+    : [sharedIn(view), []];
+  const input = async () => ({ shared, name, gid: project.id, askerUid: uid });
+  return await new Task(host, 'repair-project', `repair-project-${uid}`).ensure(id, input, {
+    properties,
+  });
 }

@@ -63,9 +63,9 @@ for (const [rank, role] of accessRoles.entries())
     const caller: Caller = { name: 'ada', grantee: 'ada', role, account: '' };
     // A viewer without an account owns no jobs.
     if (role === 'viewer') wanted.push('CancelJob');
-    // Without a munge credential, only an administrator may ask about backups.
+    // Without a munge credential, only an administrator may ask about backups, or repair a project.
     if (role !== 'administrator')
-      wanted.push('ListBackups', 'ListVersions', 'RestoreFiles', 'GetRestoreStatus');
+      wanted.push('ListBackups', 'ListVersions', 'RestoreFiles', 'GetRestoreStatus', 'RepairProject');
     assert.deepEqual(await refusedTo(t, async () => caller), wanted.sort());
   });
 

@@ -11,6 +11,8 @@ import type { FindAccountsResponse as _clusteros_v1_FindAccountsResponse, FindAc
 import type { ListUsersRequest as _clusteros_v1_ListUsersRequest, ListUsersRequest__Output as _clusteros_v1_ListUsersRequest__Output } from '../../clusteros/v1/ListUsersRequest.ts';
 import type { ListUsersResponse as _clusteros_v1_ListUsersResponse, ListUsersResponse__Output as _clusteros_v1_ListUsersResponse__Output } from '../../clusteros/v1/ListUsersResponse.ts';
 import type { RemoveUserRequest as _clusteros_v1_RemoveUserRequest, RemoveUserRequest__Output as _clusteros_v1_RemoveUserRequest__Output } from '../../clusteros/v1/RemoveUserRequest.ts';
+import type { RepairProjectRequest as _clusteros_v1_RepairProjectRequest, RepairProjectRequest__Output as _clusteros_v1_RepairProjectRequest__Output } from '../../clusteros/v1/RepairProjectRequest.ts';
+import type { RepairProjectResponse as _clusteros_v1_RepairProjectResponse, RepairProjectResponse__Output as _clusteros_v1_RepairProjectResponse__Output } from '../../clusteros/v1/RepairProjectResponse.ts';
 
 export interface UserServiceClient extends grpc.Client {
   AddUser(argument: _clusteros_v1_AddUserRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
@@ -58,6 +60,15 @@ export interface UserServiceClient extends grpc.Client {
   removeUser(argument: _clusteros_v1_RemoveUserRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
   removeUser(argument: _clusteros_v1_RemoveUserRequest, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
   
+  RepairProject(argument: _clusteros_v1_RepairProjectRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  RepairProject(argument: _clusteros_v1_RepairProjectRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  RepairProject(argument: _clusteros_v1_RepairProjectRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  RepairProject(argument: _clusteros_v1_RepairProjectRequest, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  repairProject(argument: _clusteros_v1_RepairProjectRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  repairProject(argument: _clusteros_v1_RepairProjectRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  repairProject(argument: _clusteros_v1_RepairProjectRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  repairProject(argument: _clusteros_v1_RepairProjectRequest, callback: grpc.requestCallback<_clusteros_v1_RepairProjectResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface UserServiceHandlers extends grpc.UntypedServiceImplementation {
@@ -71,6 +82,8 @@ export interface UserServiceHandlers extends grpc.UntypedServiceImplementation {
   
   RemoveUser: grpc.handleUnaryCall<_clusteros_v1_RemoveUserRequest__Output, _clusteros_v1_ConfigChange>;
   
+  RepairProject: grpc.handleUnaryCall<_clusteros_v1_RepairProjectRequest__Output, _clusteros_v1_RepairProjectResponse>;
+  
 }
 
 export interface UserServiceDefinition extends grpc.ServiceDefinition {
@@ -79,4 +92,5 @@ export interface UserServiceDefinition extends grpc.ServiceDefinition {
   FindAccounts: MethodDefinition<_clusteros_v1_FindAccountsRequest, _clusteros_v1_FindAccountsResponse, _clusteros_v1_FindAccountsRequest__Output, _clusteros_v1_FindAccountsResponse__Output>
   ListUsers: MethodDefinition<_clusteros_v1_ListUsersRequest, _clusteros_v1_ListUsersResponse, _clusteros_v1_ListUsersRequest__Output, _clusteros_v1_ListUsersResponse__Output>
   RemoveUser: MethodDefinition<_clusteros_v1_RemoveUserRequest, _clusteros_v1_ConfigChange, _clusteros_v1_RemoveUserRequest__Output, _clusteros_v1_ConfigChange__Output>
+  RepairProject: MethodDefinition<_clusteros_v1_RepairProjectRequest, _clusteros_v1_RepairProjectResponse, _clusteros_v1_RepairProjectRequest__Output, _clusteros_v1_RepairProjectResponse__Output>
 }
