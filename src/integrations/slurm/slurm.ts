@@ -29,6 +29,7 @@ import {
   regularPurges,
   writeLastAccounts,
 } from './accounting/accounting.ts';
+import { regularCatchUps } from './accounting/catch-up.ts';
 import { assignmentMark, mariadbd } from './accounting/database.ts';
 import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
@@ -345,6 +346,7 @@ function accountingGroup(parts: Parts): RoleGroup {
     warns: true,
     run: regularAssociations(),
   } as const;
+  const catchUp = { problem: 'sacct may lack the last jobs', warns: true, run: regularCatchUps() } as const;
   const purge = { problem: 'old records were not deleted', run: regularPurges(parts.trustedMs) };
   let isReady = false;
   return {
@@ -373,7 +375,7 @@ function accountingGroup(parts: Parts): RoleGroup {
       }
       const report = await pass({ ...controller, role }, host, view, onReport);
       isReady = report.state === 'ready';
-      return [isReady ? await maintain([fairShare, dumpStep, purge], host, view, report) : report];
+      return [isReady ? await maintain([fairShare, catchUp, dumpStep, purge], host, view, report) : report];
     },
   };
 }

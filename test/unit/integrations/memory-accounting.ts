@@ -59,6 +59,7 @@ export function giveAccounting(host: MemoryHost): void {
     slurmdbd: done(() => {}),
     useradd: done(args => host.users.set(args.at(-1) ?? '', 990)),
     sacctmgr: () => ({ stdout: host.files.has(unregisteredFile) ? '' : 'lab|9728\n' }),
+    sdiag: () => ({ stdout: 'DBD Agent queue size: 0\n' }),
     env: (args, on, input) => {
       if (!args.includes('slurmdbd')) return env?.(args, on, input) ?? {};
       if (!host.runs('mariadbd'))

@@ -10,6 +10,7 @@ import { ServiceError } from '../../../model/service-error.ts';
 import { outputOf } from '../commands.ts';
 import { asUser, awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';
+import { errorFrom } from '../errors.ts';
 import {
   accountsBytesMax,
   accountsRoomBytesMin,
@@ -240,6 +241,8 @@ export function changesSoFar(host: Host): Promise<string> {
   ]);
 }
 
+const client = ['mariadb', '--no-defaults', `--socket=${databaseSocket}`, '--batch'] as const;
+
 /** Runs the MariaDB client. The account mysql administers the server, and slurm has access only to the accounting data. */
 export function ask(
   host: Host,
@@ -248,6 +251,16 @@ export function ask(
   args: readonly string[],
   timeoutMs = commandTimeoutMs,
 ): Promise<string> {
-  const client = ['mariadb', '--no-defaults', `--socket=${databaseSocket}`, '--batch'] as const;
   return outputOf(host, what, asUser(user, [...client, ...args]), timeoutMs);
+}
+
+/** Runs SQL on the accounting data. Resolves with a line for each row. @throws ServiceError, also if there are `outputMax` bytes */
+export async function query(host: Host, what: string, sql: string, outputMax: number): Promise<string> {
+  const [program, ...args] = asUser('slurm', [...client, '--skip-column-names', '--execute', sql, schema]);
+  const { exitCode, stdout, stderr } = await host.run(program, args, {
+    timeoutMs: commandTimeoutMs,
+    outputMax,
+  });
+  if (exitCode !== 0 || stdout.length >= outputMax) throw errorFrom(what, stderr || 'too many rows');
+  return stdout;
 }

@@ -6,6 +6,7 @@ import type { Host } from '../../../host/host.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
+import { whileRefusing } from '../../nftables/refusal.ts';
 import { deathOf, killDaemon, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';
 import {
@@ -149,6 +150,17 @@ export async function pauseController(host: Host): Promise<boolean> {
 export async function stopController(host: Host, extendLease = async () => true): Promise<boolean> {
   const pid = await pidOf(host, slurmctld);
   if (pid === undefined) return false;
+  // slurmctld resets the connections that arrive while it stops, and sbatch would fail. After a refusal, it tries again.
+  return await whileRefusing(host, controllerPort, refusalS, async refuses => {
+    if (refuses) await host.pause(lastRequestsMs);
+    return await terminate(host, pid, extendLease);
+  });
+}
+
+/** Time for the requests that are under way, and the longest time for which new ones are refused. */
+const [lastRequestsMs, refusalS] = [300, 20];
+
+async function terminate(host: Host, pid: number, extendLease: () => Promise<boolean>): Promise<boolean> {
   await host.signal(pid, 'SIGTERM');
   const hasEnded = async () => !(await host.isRunning(pid, slurmctld.program));
   let ranMs = 0;
