@@ -1,12 +1,12 @@
 // Creates an environment with numpy, scipy and pandas on one node, and imports it on another. Compares a project in the shared home
-// folder with plain uv on local disks. Every run starts with empty caches, and downloads from a server in the lab. Needs root.
+// folder with one on local disks. Every run starts with empty caches, and downloads from a server in the lab. Needs root.
 
 import { giveUv, newProject, sciencePackages, startLab } from '../test/harness/cluster/people.ts';
 import type { Host } from '../test/harness/lab/host.ts';
 
 const runs = 5;
 const places = {
-  'local disk': 'PATH=/usr/bin:$PATH; cd /scratch/ada',
+  'local disk': 'export UV_CACHE_DIR=/scratch/ada/.cache/uv; cd /scratch/ada',
   'home folder': 'cd',
 };
 
@@ -30,7 +30,7 @@ try {
         };
       };
       for (const host of [b, a])
-        await ssh('ada', host, `${enter}; rm -rf project /scratch/ada/.cache; ${newProject}; sync`);
+        await ssh('ada', host, `${enter}; rm -rf project .cache; ${newProject}; sync`);
       await measure('create', a, `uv add -q ${sciencePackages.join(' ')}`);
       if (place === 'local disk')
         await ssh(

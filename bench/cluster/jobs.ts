@@ -69,7 +69,9 @@ export async function measureJobs(): Promise<Readonly<Record<'srun' | 'hooked' |
     // sbatch --wait looks only every 32 seconds.
     const untilEmpty = 'while [ -n "$(squeue --noheader)" ]; do sleep 0.5; done';
     const array = await compare(1, 0, `{ ${sbatch} --array=1-1000 && ${untilEmpty}; }`);
-    await reconfigure('Prolog=/bin/true', 'TaskProlog=/bin/true');
+    for (const host of lab.hosts.slice(3))
+      host.writeFile('/etc/slurm/job_container.conf', 'AutoBasePath=true BasePath=/var/spool/jobs\n');
+    await reconfigure('PrologFlags=Contain', 'JobContainerType=job_container/tmpfs');
     return { srun, hooked: await compare(41, 200, 'srun true'), sbatch: held, array };
   } finally {
     await lab.stop();

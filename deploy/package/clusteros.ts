@@ -9,7 +9,7 @@ import type { Entry, Package } from './deb.ts';
 import { debianChangelog, manualPage, type Page } from './pages.ts';
 import { addonName } from './program/native-addon.ts';
 import type { PackageSettings } from './settings.ts';
-import { resolver } from './spank.ts';
+import { fuseStandIns, resolver } from './spank.ts';
 import { run } from './tools.ts';
 
 export const maintainer = 'ClusterOS maintainers <maintainers@clusteros.invalid>';
@@ -122,6 +122,7 @@ function programs({ executable, addon, plugins }: ProgramParts): Entry[] {
     { path: jobProgram, link: 'clusteros' },
     ...plugins,
     resolver,
+    ...fuseStandIns,
     ...pages.map(({ name }) => ({ path: `/usr/bin/${name}`, link: '../lib/clusteros/clusteros' })),
   ];
 }

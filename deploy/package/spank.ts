@@ -4,6 +4,7 @@ import { readScript, withVariables } from '../../src/host/scripts.ts';
 import { manifestTypes } from '../../src/jobs/images/registry.ts';
 import {
   containerScript,
+  fuseHelpers,
   jobProgram,
   pluginFor,
   pluginReleases,
@@ -36,6 +37,12 @@ export const resolver: Entry = {
   }),
   mode: 0o755,
 };
+
+export const fuseStandIns: readonly Entry[] = ['squashfuse_ll', 'fuse-overlayfs'].map(name => ({
+  path: `${fuseHelpers}/${name}`,
+  text: readScript(new URL('../../src/jobs/fuse-helper.sh', import.meta.url)),
+  mode: 0o755,
+}));
 
 /** Returns the plugin for each release of SLURM. @throws BuildError */
 export function spankPlugins(root: string, architecture: ArchitectureName, work: string): Entry[] {

@@ -55,8 +55,9 @@ export function apptainerPackage(url: string, work: string): Package {
       Maintainer: maintainer,
       Section: 'admin',
       Priority: 'optional',
+      // Apptainer fails without /etc/localtime, which tzdata creates.
       Depends:
-        'libc6 (>= 2.31), libseccomp2, ca-certificates, fuse-overlayfs, fuse3, squashfs-tools, squashfuse',
+        'libc6 (>= 2.31), libseccomp2, ca-certificates, fuse-overlayfs, fuse3, squashfs-tools, squashfuse, tzdata',
       Conflicts: 'apptainer',
     },
     summary: 'the Apptainer that runs the containers of ClusterOS jobs',

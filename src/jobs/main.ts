@@ -7,7 +7,7 @@ const say = (line: string) => void writeSync(2, `${hostname()}: ${line}\n`);
 
 const help = `Usage: clusteros-job COMMAND [ARGUMENT...]
 
-Look up and pull images, and prepare calls of uv. Only the scripts of ClusterOS use this program.
+Look up and pull images. Only the scripts of ClusterOS use this program.
 
 Exit codes:
   0    success
@@ -22,7 +22,6 @@ const verbs: Readonly<Record<string, (...args: string[]) => Promise<string | und
     await (await import('./images/pull.ts')).pullImage({ name, pinned, file, apptainer }, say);
     return undefined;
   },
-  'prepare-uv': async (uv = '', ...args) => (await import('./uv.ts')).prepareUv(uv, args).join('\n'),
 };
 
 const [verb = '', ...args] = process.argv.slice(2);

@@ -4,7 +4,7 @@
 //   /scratch/USER/.staged/NAME-HASH/
 //     1/, 2/     complete copies. The highest number is the present one
 //     partial/   the copy that is being made
-//     holds/     a link COPY.JOB to the TMPDIR of each job that uses a copy. It dangles once the Epilog has run
+//     holds/     a link COPY.JOB to the /tmp of each job that uses a copy. It dangles once the Epilog has run
 //     compared   the time at which the last comparison with the folder began
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';

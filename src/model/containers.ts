@@ -4,6 +4,8 @@
 export const jobProgram = '/usr/lib/clusteros/clusteros-job';
 /** Finds the digest of an image at the submission. */
 export const resolveScript = '/usr/lib/clusteros/resolve-image';
+/** Has stand-ins for the FUSE programs that Apptainer starts. */
+export const fuseHelpers = '/usr/lib/clusteros/fuse';
 /** Starts a task in its container. */
 export const containerScript = '/etc/slurm/clusteros-container';
 

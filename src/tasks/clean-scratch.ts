@@ -4,9 +4,9 @@ import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { isWithin, mountOf } from '../host/mounts.ts';
 import { bytesOf } from '../host/raw-paths.ts';
 import { untraceable } from '../host/untraceable.ts';
-import { environmentsName, imagesName, stagedName, tmpdirsName } from '../model/scratch.ts';
+import { imagesName, loginTmpName, stagedName, tmpdirsName } from '../model/scratch.ts';
 import type { InputOf, OutputOf } from '../model/tasks.ts';
-import { type Command, presentMounts, stream } from './work.ts';
+import { type Command, presentMounts, run, stream } from './work.ts';
 
 type Input = InputOf<'clean-scratch'>;
 type Kind = 'tmpdir' | 'cache' | 'data';
@@ -25,8 +25,7 @@ const containers: readonly (readonly [string, Kind])[] = [
   [tmpdirsName, 'tmpdir'],
   [stagedName, 'cache'],
   [imagesName, 'data'],
-  [environmentsName, 'data'],
-  ['.cache/huggingface-hub', 'cache'],
+  [loginTmpName, 'data'],
   ['.cache', 'cache'],
 ];
 
@@ -49,7 +48,7 @@ const asOwner = ({ uid }: Entry['owner']): Command =>
 async function entriesOf(owner: Entry['owner'], folder: string) {
   const entries = new Map<string, Entry>();
   let changedAtMs = 0;
-  // A running job holds a staged copy with a link to its TMPDIR (src/jobs/stage.ts). Such a link gets the type H.
+  // A running job holds a staged copy with a link to its /tmp (src/jobs/stage.ts). Such a link gets the type H.
   const typed = [
     '(',
     '-path',
@@ -124,6 +123,10 @@ function pathsInUse(): readonly string[] {
   return [...new Set(paths)];
 }
 
+/** The IDs of the jobs on this machine. One may have no process of its user for days, such as an allocation between two steps. */
+const runningJobs = () =>
+  run(['ps', '-ww', '--user', '0', '--format', 'args=']).match(/(?<=^slurmstepd: \[)\d+/gm) ?? [];
+
 /** Deletes an entry unless it has been used since it was listed. Resolves with true if it is gone. */
 async function remove({ owner, path, usedAtMs }: Entry): Promise<boolean> {
   const onPath = (command: readonly string[], onOutput = () => {}) =>
@@ -170,12 +173,18 @@ export async function cleanScratch({
     if (isBlind && !owner.isIdle) continue;
     for (const entry of entries.filter(({ isHeld, kind }) => !isHeld && !(isBlind && kind === 'data'))) {
       const ageMs = nowMs - Math.max(entry.usedAtMs, isBlind ? changedAtMs : 0);
-      // A power cut has left this TMPDIR.
+      // A power cut has left this /tmp of a job.
       if (ageMs > (entry.kind === 'tmpdir' && owner.isIdle ? idleMs : keptMs)) expired.push(entry);
       else if (entry.kind === 'cache' && owner.isIdle && ageMs > relatimeMs + idleMs) spare.push(entry);
     }
   }
-  const inUse = pathsInUse();
+  const jobs = runningJobs();
+  const inUse = [
+    ...pathsInUse(),
+    ...expired
+      .map(({ path }) => path)
+      .filter(path => jobs.some(job => path.endsWith(`/${tmpdirsName}/${job}`))),
+  ];
   const spentMs = new Map<Entry['owner'], number>();
   let freedBytes = 0;
   for (const [at, entry] of [...expired, ...spare.toSorted((a, b) => a.usedAtMs - b.usedAtMs)].entries()) {

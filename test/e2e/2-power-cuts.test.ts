@@ -66,7 +66,7 @@ step('three machines run jobs, and get through a network gap', async () => {
   controller = await controllerOf(lab);
   [leader, login] = lab.hosts.filter(each => each !== controller) as [Host, Host];
   await atHome(login, 'mkdir runs');
-  const long = `until [ -e /tmp/end ]; do n=$((n + 1)); echo $n | ${append('/cluster/home/ada/progress')}; sleep 1; done;`;
+  const long = `until [ -e /var/tmp/end ]; do n=$((n + 1)); echo $n | ${append('/cluster/home/ada/progress')}; sleep 1; done;`;
   assert.ok(await submit('long', `--no-requeue -w ${login.name}`, long));
   startLoad('early');
   await networkGap(controller);
@@ -103,7 +103,7 @@ step(
 
 step('every acknowledged job has run, and no synced write is lost', async t => {
   await endLoad();
-  await atHome(login, 'touch /tmp/end');
+  await atHome(login, 'touch /var/tmp/end');
   // "Release jobs after a failover" in slurm.md. SLURM delays a requeued job by two minutes.
   const release = `squeue -h --states PENDING --format '%i %k' | awk '/recovered job/ { print $1 }' | xargs -r scontrol release`;
   const queue = () => atHome(login, `${release}; squeue -h`);

@@ -118,8 +118,8 @@ step('a user can fill neither the scratch space nor /run', async () => {
   const fill =
     'cd /scratch/eve; for size in 1G 64M; do while fallocate -l $size file$((++n)); do :; done; done';
   assert.match(await login('eve', a, fill), /Disk quota exceeded/);
-  const write = `srun --mem=10 -w ${a.name} sh -c 'head -c 50M /dev/zero >$TMPDIR/f && echo $TMPDIR'`;
-  assert.match(await login('ada', a, write), /^\/scratch\/ada\/\.tmpdirs\/\d+\n$/);
+  const write = `srun --mem=10 -w ${a.name} sh -c 'head -c 50M /dev/zero >$TMPDIR/f && stat -fc %T $TMPDIR'`;
+  assert.match(await login('ada', a, write), /^btrfs\n$/);
   assert.equal(await login('eve', a, 'rm /scratch/eve/file*; sync -f /scratch/eve'), '');
 });
 
@@ -171,8 +171,8 @@ step('a user cannot become root through a container', async () => {
   const output = await login(
     'eve',
     a,
-    `touch '/tmp/b;id>injected'
-srun --mem=10 -w node-a --container-image='/tmp/b;id>injected' --container-mounts='$(id>/injected)' true`,
+    `touch './b;id>injected'
+srun --mem=10 -w node-a --container-image='./b;id>injected' --container-mounts='$(id>/injected)' true`,
   );
   assert.equal(output, 'eve\n');
   await until(a, { what: 'the job to end' }, async () => (await done(a, ['squeue', '--noheader'])) === '');

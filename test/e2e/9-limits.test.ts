@@ -83,6 +83,25 @@ step('a job sees only its core and its GPU', async () => {
   assert.match(await login('eve', `srun ${openGpus}`), noGpu);
 });
 
+step("a session from a member has the GPU of its user's job, and ends with that job", async () => {
+  const job = /job allocation (\d+)/.exec(await login('eve', 'salloc --no-shell --gpus=1 --mem=100M'))?.[1];
+  await untilOutput(
+    host,
+    `cat /sys/fs/cgroup/system.slice/*/job_${job}/step_extern/user/*/cgroup.procs`,
+    /^\d/,
+  );
+  const hop = (script: string) => login('eve', `ssh -o BatchMode=yes node-a '${script}'`);
+  const seen = await hop(`${takeAllCores}; ${openGpus}; setsid --fork tail -f /dev/null &>/dev/null`);
+  assert.match(seen, /list:\s1\n/);
+  assert.match(seen, secondGpu);
+  assert.match(await login('eve', openGpus), noGpu, 'a login from elsewhere stays a login');
+  await untilRunning('tail', /^1\n/);
+  await root(`scancel ${job}`);
+  await untilRunning('tail', /^0\n/);
+  await untilState(`${job}`, /CANCELLED/);
+  assert.match(await hop(openGpus), noGpu);
+});
+
 step('a workspace has the limits of its job', async () => {
   const name = await root(`ssh eve@localhost clusterctl workspace start --gpus 1 --memory 200M >config
 mv config .ssh; ssh-keyscan ${host.ip} >>.ssh/known_hosts; sed -n 's/^Host //p' .ssh/config`);
@@ -101,9 +120,12 @@ step('a process that detaches ends with its job, even if slurmstepd has died', a
   for (const hasDied of [false, true]) {
     const job = await submit('eve', '', script);
     await untilRunning('tail', /^1\n/);
-    await root(hasDied ? `pkill -KILL -f '^slurmstepd: .${job}.batch'; scancel ${job}` : 'touch ~eve/end');
+    await root(
+      hasDied ? `pkill -KILL -f '^slurmstepd: .${job}.(batch|extern)'; scancel ${job}` : 'touch ~eve/end',
+    );
     await untilState(job, /COMPLETED|CANCELLED/);
     await untilRunning('tail', /^0\n/);
+    await untilOutput(host, `find /var/spool/clusteros-jobs -maxdepth 2 -name ${job}`, /^$/);
   }
 });
 
@@ -128,7 +150,7 @@ ps -o user= $pid; timeout 3 strace -o /dev/null -p $pid; (: <>/proc/$pid/mem); :
   const refused = /^eve\n.*attach: .*Operation not permitted\n.*mem: Permission denied\n/;
   // The kernel itself lets her attach, as Debian's does.
   assert.match(await login('eve', 'sleep 100 & timeout 3 strace -o /dev/null -p $!; kill $!'), /attached/);
-  const job = await submit('eve', '', 'touch $TMPDIR/file; echo $TMPDIR');
+  const job = await submit('eve', '', 'touch $TMPDIR/file; ls /scratch/eve/.tmpdirs/*/file');
   assert.match(await login('eve', attack('rm')), refused);
   await untilState(job, /COMPLETED/);
   // It prints its progress while it is held up.

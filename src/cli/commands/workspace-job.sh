@@ -33,7 +33,7 @@ END
   [ -z "$image" ] || echo "ForceCommand $work/enter"
   # sshd starts each session with an empty environment. SLURM's variables stay out, because new jobs would take them as options.
   printf 'SetEnv CLUSTEROS_WORKSPACE=%s' "$SLURM_JOB_ID"
-  env -0 | grep -zE '^((SLURM_CLUSTEROS|APPTAINER|CUDA|ROCR|GPU|ZE|NCCL|GLOO|TP|UCX|OMPI|UV|PIP|HF)_|(TMPDIR|CONDA_PKGS_DIRS|USE_LIBUV|CLUSTEROS_INTERFACE)=)' |
+  env -0 | grep -zE '^((SLURM_CLUSTEROS|APPTAINER|CUDA|ROCR|GPU|ZE|NCCL|GLOO|TP|UCX|OMPI)_|(TMPDIR|CLUSTEROS_INTERFACE)=)' |
     sed -z 's/[\\"]/\\&/g; s/.*/ "&"/' | tr -d '\0\n'
   echo
 } >"$work/config"

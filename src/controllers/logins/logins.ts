@@ -14,7 +14,7 @@ import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
 import { whyOccupied } from './owner.ts';
-import { keepUv, keepVariables, neededBytesOn, ScratchFolders } from './scratch.ts';
+import { keepProfile, neededBytesOn, ScratchFolders } from './scratch.ts';
 import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
 const service = 'logins';
@@ -62,8 +62,7 @@ export function loginsController({
   };
   const cleanUp = async (host: Host) => {
     if (!(await hasSystemd(host))) return '';
-    await keepVariables(host, []);
-    await keepUv(host, false);
+    await keepProfile(host, false);
     await removeLimits(host);
     return await releaseScratch(host);
   };
@@ -96,7 +95,6 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders): Ro
         !own.reports.some(each => each.service === 'users' && each.state === 'failing');
       const steps = [
         { problem: 'scratch space', warns: true, run: () => scratch.keep(host, present, view.wallMs) },
-        { problem: 'uv is slow', warns: true, run: () => keepUv(host, users.length > 0) },
         { problem: 'logins are not limited', warns: true, run: () => keepLimits(host, view, own) },
         { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
       ] as const;

@@ -1,11 +1,7 @@
 #!/bin/sh
-# Points the caches of a login to the user's scratch folder, unless the user has chosen otherwise.
-if [ -n "$USER" ] && [ "$USER" != root ] && [ -e "${clusteros_ready:?}" ] && [ -O "${clusteros_scratch:?}/$USER" ]; then
-  # Not a for loop, because zsh would not split the list.
-  while IFS='=' read -r clusteros_name clusteros_value; do
-    [ -n "$(printenv "$clusteros_name")" ] || export "$clusteros_name=$clusteros_value"
-  done <<END
-$(echo "${clusteros_variables:?}" | sed "s|%u|$USER|")
-END
+# Debian 13 keeps /tmp in memory, where pip's downloads would use up the share of logins. Jobs do not inherit this value.
+if [ -z "$TMPDIR$SLURM_JOB_ID" ] && [ -n "$USER" ] && [ "$USER" != root ] && [ -e "${clusteros_ready:?}" ] && [ -O "${clusteros_scratch:?}/$USER" ] &&
+  mkdir -p "$clusteros_scratch/$USER/${clusteros_tmp:?}" 2>/dev/null; then
+  export TMPDIR="$clusteros_scratch/$USER/$clusteros_tmp"
 fi
-unset clusteros_scratch clusteros_ready clusteros_variables clusteros_name clusteros_value
+unset clusteros_scratch clusteros_ready clusteros_tmp

@@ -1,18 +1,15 @@
-// Gives each user a folder on this machine's own disk, points caches there, and deletes what has not been used for a month.
+// Gives each user a folder on this machine's own disk, points the TMPDIR of logins there, and deletes what has not been used for a month.
 
-import { basename, dirname } from 'node:path';
 import { z } from 'zod';
-import { confMark, keepFiles, sizeOf, textOf, textOrEmpty } from '../../host/file-text.ts';
+import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
 import { mountedVolume, type Scratch, scratchOf } from '../../host/scratch.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
-import { reloadSshd } from '../../host/sshd.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { Task } from '../../host/tasks.ts';
-import { jobProgram } from '../../model/containers.ts';
-import { cacheVariables, scratchFolder, scratchReadyFile, uvScriptFile } from '../../model/scratch.ts';
+import { loginTmpName, scratchFolder, scratchReadyFile } from '../../model/scratch.ts';
 import type { InputOf } from '../../model/tasks.ts';
 import type { User } from '../../model/users.ts';
 import {
@@ -27,63 +24,14 @@ import {
 /** Longest time for cleaning all folders. */
 const cleanTimeoutS = 3 * 3600;
 
-/** Debian 13 keeps /tmp in memory, where pip's downloads would use up the share of logins. */
-const loginVariables = (user: string) => [...cacheVariables(user), ['TMPDIR', `${scratchFolder}/${user}`]];
-
 const profile = withVariables(
   readScript(new URL('./profile.sh', import.meta.url)),
-  {
-    clusteros_scratch: scratchFolder,
-    clusteros_ready: scratchReadyFile,
-    clusteros_variables: loginVariables('%u')
-      .map(pair => pair.join('='))
-      .join('\n'),
-  },
+  { clusteros_scratch: scratchFolder, clusteros_ready: scratchReadyFile, clusteros_tmp: loginTmpName },
   confMark,
 );
 
-/** "ssh MEMBER COMMAND" reads no profile. */
-const sshdText = (users: readonly User[]) =>
-  `${confMark}\n${users
-    .map(
-      ({ name }) =>
-        `Match User ${name}\n  SetEnv ${loginVariables(name)
-          .map(pair => pair.join('='))
-          .join(' ')}\n`,
-    )
-    .join('')}`;
-
-const uv = '/usr/bin/uv';
-const uvCommand = '/usr/local/bin/uv';
-const uvScript = withVariables(
-  readScript(new URL('./uv.sh', import.meta.url)),
-  { _job_program: jobProgram, _uv: uv },
-  confMark,
-);
-
-async function hasUv(host: Host): Promise<boolean> {
-  const isInstalled = (await host.listFolder(dirname(jobProgram))).includes(basename(jobProgram));
-  return isInstalled && (await sizeOf(host, uv).catch(() => 0)) > 0;
-}
-
-/** A uv that the lab has put in that place stays. Its environments are then in the shared folders, which is slow but correct. */
-export async function keepUv(host: Host, isWanted: boolean): Promise<void> {
-  const { text: present, size } = await host.readEnd(uvCommand, 4096).catch(() => ({ text: '', size: 1 }));
-  if (size > 0 && !present.includes(confMark)) return;
-  const text = isWanted && (await hasUv(host)) ? uvScript : undefined;
-  // The agent's own /usr is read-only.
-  if (size > 0 && text === undefined) await runUnconfined(host, ['rm', uvCommand]);
-  await keepFiles(host, { [uvScriptFile]: text }, 0o755);
-  if (size === 0 && text !== undefined) await runUnconfined(host, ['ln', '-s', uvScriptFile, uvCommand]);
-}
-
-/** Without users, removes the settings. */
-export async function keepVariables(host: Host, users: readonly User[]): Promise<void> {
-  const ifUsed = (text: string) => (users.length > 0 ? text : undefined);
-  await keepFiles(host, { '/etc/profile.d/clusteros.sh': ifUsed(profile) });
-  if (await keepFiles(host, { '/etc/ssh/sshd_config.d/zz-clusteros-scratch.conf': ifUsed(sshdText(users)) }))
-    await reloadSshd(host);
-}
+export const keepProfile = (host: Host, isWanted: boolean) =>
+  keepFiles(host, { '/etc/profile.d/clusteros.sh': isWanted ? profile : undefined });
 
 /** Like `entriesAt`, but a folder on which its user has mounted something that root cannot read is `null`. */
 async function foldersAt(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry | null>> {
@@ -125,17 +73,12 @@ export class ScratchFolders {
       isNearlyFull(space),
       ...all.map(each => [limitFor(each, all, space), isAtLimit(each)]),
     ];
-    return `${volume} ${await textOf(host, scratchReadyFile)} ${limits} ${await hasUv(host)}`;
+    return `${volume} ${await textOf(host, scratchReadyFile)} ${limits}`;
   }
 
   /** Gives each user her folder and her limit. @throws Error if somebody cannot use the scratch space */
   async keep(host: Host, users: readonly User[], nowMs: number): Promise<void> {
-    const scratch = await scratchOf(host)
-      .ensure(nowMs)
-      .catch(async error => {
-        await keepVariables(host, []);
-        throw error;
-      });
+    const scratch = await scratchOf(host).ensure(nowMs);
     const entries = await foldersAt(
       host,
       users.map(({ name }) => folderOf(name)),
@@ -154,10 +97,7 @@ export class ScratchFolders {
         users.filter(each => !foreign.includes(each)).map(({ name }) => folderOf(name)),
       );
     const shortage = scratch.volume ? await keepLimitsOn(host, scratch.volume, scratch) : '';
-    await keepVariables(
-      host,
-      users.filter(each => !foreign.includes(each)),
-    );
+    await keepProfile(host, users.length > 0);
     if (foreign.length > 0)
       throw new Error(
         `${foreign.map(({ name }) => folderOf(name)).join(', ')} belongs to somebody else: move it away`,

@@ -123,3 +123,6 @@ export const epilogsKept = 512;
 
 /** Interval at which the next holder of an exclusive role checks whether it may start. */
 export const exclusiveRolePollMs = 50;
+
+/** How long sacct waits beyond the failover's own delay. A new controller first loads the queue and the accounting data. */
+export const accountingMoveS = 180;

@@ -38,6 +38,15 @@ export const files = {
   epilog: '/etc/slurm/clusteros-epilog',
   /** Script that runs before each task of a job. */
   taskProlog: '/etc/slurm/clusteros-task-prolog',
+  /** Makes SLURM give each job its own /tmp and /dev/shm, and the script that moves this /tmp to the scratch space. */
+  namespaceConf: '/etc/slurm/job_container.conf',
+  jobTmp: '/etc/slurm/clusteros-job-tmp',
+  /** Script that makes an SSH session part of its user's job. */
+  adopt: '/etc/slurm/clusteros-adopt',
+  /** The targets of the links in /usr/local/bin. */
+  accountingClient: '/etc/slurm/clusteros-accounting-client',
+  seff: '/etc/slurm/clusteros-seff',
+  singularity: '/etc/slurm/clusteros-singularity',
   /** Lists the SPANK plugins: the machine's own, and the one for containers. */
   pluginsConf: '/etc/slurm/clusteros-plugstack.conf',
   containerScript,
@@ -55,6 +64,8 @@ export const files = {
   /** The highest job ID in the history of a lost cluster that was restored. */
   restoredJobId: '/var/lib/slurm/slurmctld/restored-job-id',
   accountingDump: '/var/lib/slurm/slurmctld/accounting.sql.gz',
+  /** Exists once the cluster has had a GPU. */
+  gpuMark: '/var/lib/slurm/slurmctld/has-had-gpus',
   /** slurmctld writes this file as the user slurm, so the folder must belong to that user. */
   controllerPid: '/run/slurmctld/slurmctld.pid',
   controllerLease: '/run/clusteros-slurmctld.lease',
@@ -78,6 +89,8 @@ export const folders = {
   /** Data folder for the accounting database, which runs only on the controller's machine. */
   accounting: '/var/lib/slurm/accounting',
   spool: '/var/spool/slurmd',
+  /** SLURM keeps the mount namespace of each running job here. */
+  namespaces: '/var/spool/clusteros-jobs',
   log: '/var/log/slurm',
   conf: '/etc/slurm',
   /** The mail program leaves its files here. The folder belongs to the user slurm. */

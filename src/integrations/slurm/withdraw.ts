@@ -7,7 +7,10 @@ import { waitUntil } from '../../host/wait-until.ts';
 import { endAccounting } from './accounting/accounting.ts';
 import { forgetContent } from './accounting/database.ts';
 import { drainMark } from './commands.ts';
+import { keepApptainerConf } from './config/apptainer-conf.ts';
 import { isOurs } from './config/generated-files.ts';
+import { keepAdoption } from './config/job-files.ts';
+import { removeLocalCommands } from './config/local-commands.ts';
 import { removeOperatorConf } from './config/node-conf.ts';
 import { munged, runningName, slurmctld, slurmd, stopDaemon } from './daemons/daemons.ts';
 import { accountingUnits, unmaskUnits } from './daemons/packaged-units.ts';
@@ -29,6 +32,9 @@ export async function withdrawSlurm(host: Host): Promise<string> {
   const hadAccounting = await isGenerated(files.accountingConf);
   await forgetContent(host);
   await host.removeFile(files.mungeKey);
+  await keepAdoption(host, false);
+  await keepApptainerConf(host, false);
+  await removeLocalCommands(host);
   const others = Object.values(files).filter(
     path => path.startsWith(folders.conf) && path !== files.slurmConf,
   );
@@ -66,9 +72,11 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   if (exitCode !== 0 && exitCode !== 1) return left;
   let isBusy = false;
   for (const stepd of stdout.match(/\d+/g) ?? []) {
-    const mayHaveTasks = (await host.run('pgrep', ['--parent', stepd], options)).exitCode !== 1;
-    if (mayHaveTasks) isBusy = true;
-    else await host.signal(Number(stepd), 'SIGKILL');
+    const children = await host.run('pgrep', ['--parent', stepd, '--list-full'], options);
+    // The step that holds a job's namespace has only this program.
+    const [, holder] = /^(\d+) sleep 100000000\n$/.exec(children.stdout) ?? [];
+    if (children.exitCode !== 1 && holder === undefined) isBusy = true;
+    else for (const pid of holder ? [stepd, holder] : [stepd]) await host.signal(Number(pid), 'SIGKILL');
   }
   return isBusy ? left : [];
 }

@@ -68,8 +68,9 @@ step('each machine pulls an image once, and the job has its home, its project an
     lines(first).filter(line => !/waiting|MiB/.test(line)),
     [...['a', 'b'].map(node => `node-${node}: pulling ${plain.address}/lab/box:1`), ...Array(6).fill('one')],
   );
-  const script = 'id -un >~/$(hostname); touch /cluster/projects/vision/$(hostname); mktemp | cut -d/ -f2-4';
-  assert.equal(await ada(`srun ${both} ${image()} sh -c '${script}'`), 'scratch/ada/.tmpdirs\n'.repeat(2));
+  const script =
+    'id -un >~/$(hostname); touch /cluster/projects/vision/$(hostname); test -d /scratch/ada && dirname $(mktemp)';
+  assert.equal(await ada(`srun ${both} ${image()} sh -c '${script}'`), '/tmp\n'.repeat(2));
   assert.equal(await ada('cat node-a node-b; ls /cluster/projects/vision'), 'ada\nada\nnode-a\nnode-b\n');
 });
 
@@ -98,6 +99,70 @@ step('arguments, exit codes, a terminal and the options of pyxis work on both', 
     );
   }
   assert.match(await ada('srun --container-workdir=/ true'), /need --container-image\nexit 1/);
+});
+
+step('the other options of pyxis work, or say what to use', async () => {
+  const srun = 'srun -Q -w node-b';
+  const named = `${srun} ${image()} --container-name=box true; ${srun} --container-name=box version`;
+  assert.equal(await ada(`salloc -Q -w node-b sh -c '${named}'`), 'one\n');
+  assert.match(
+    await ada(`${srun} --container-name=box version`),
+    /no container named box.*\nhint: add --container-image/,
+  );
+  const defaults =
+    '--container-readonly --no-container-remap-root --no-container-entrypoint --container-entrypoint-log';
+  const look = `sh -c 'id -un; touch /new; ls -d ~ /cluster/projects/vision /host/hosts' 2>/dev/null`;
+  const seen = (option: string) =>
+    ada(`${srun} ${image()} ${defaults} ${option} --container-mounts=/etc:/host:ro+rprivate ${look} || true`);
+  assert.equal(
+    await seen('--container-mount-home'),
+    'ada\n/cluster/home/ada\n/cluster/projects/vision\n/host/hosts\n',
+  );
+  assert.equal(await seen('--no-container-mount-home'), 'ada\n/cluster/projects/vision\n/host/hosts\n');
+  assert.match(
+    await ada(`${srun} ${image()} --container-save=x.sqsh true`),
+    /hint: .*apptainer build.*\nexit 1/,
+  );
+});
+
+step("an image has its working folder, its variables and its Python's modules", async () => {
+  const settings = {
+    WorkingDir: '/opt/bin',
+    Entrypoint: ['python', 'version'],
+    Env: ['PATH=/opt/bin:/bin', 'BOTH=image'],
+  };
+  plain.push('lab/app:1', 'app', 0, settings);
+  const srun = `srun -Q -w node-b ${image('lab/app:1')}`;
+  assert.match(await ada(`${srun} --container-entrypoint x`), /^app\n$/m);
+  const both = `BOTH=mine; export BOTH; ${srun} sh -c 'echo $BOTH'; ${srun} --container-env=BOTH sh -c 'echo $BOTH'`;
+  assert.equal(await ada(both), 'image\nmine\n');
+  // The image has no Python of its own, so it gets the machine's.
+  await asRoot(
+    world.b,
+    "apt-get install -y python3; echo 'print(1)' >/usr/lib/python3/dist-packages/which.py",
+  );
+  const python = `--container-mounts=/usr,/usr/lib:/lib,/usr/lib64:/lib64 /usr/bin/python3 -c 'import which'`;
+  const own = `own=$(python3 -m site --user-site); mkdir -p $own; echo 'print(2)' >$own/which.py`;
+  assert.equal(await ada(`${own}; ${srun} ${python}; PYTHONUSERBASE=~/.local ${srun} ${python}`), '1\n2\n');
+});
+
+step('Apptainer works as workflow engines call it', async () => {
+  const script = `sh -c 'mktemp >/dev/null && ls /cluster/projects'`;
+  await ada('cp $(ls -t /scratch/ada/.cache/images/*.sif | head -n 1) x.sif');
+  for (const call of ['apptainer -q exec', 'singularity -q exec --no-home --pid'])
+    for (const start of ['srun -Q -w node-a', 'srun -Q -w node-b', 'TMPDIR=/scratch/ada'])
+      assert.equal(await ada(`${start} ${call} x.sif ${script}`), 'vision\n', `${start} ${call}`);
+});
+
+step('a job that saves its work on a signal still has its image', async () => {
+  for (const signal of ['USR1', 'TERM']) {
+    const save = `trap "sleep 1; cat /etc/version >~/saved; exit" ${signal}; touch ~/waiting; while :; do sleep 1; done`;
+    const output =
+      await ada(`rm -f waiting saved; srun -Q -w node-b ${image()} --container-writable sh -c '${save}' &
+until [ -e waiting ]; do sleep 0.2; done; scancel --me -s ${signal}; wait; cat saved`);
+    assert.match(output, /^one\n$/m, signal);
+  }
+  await untilOutput(world.b, 'pgrep -a -u ada fuse', /^$/);
 });
 
 step('only a job with a GPU gets the library of the driver', async () => {

@@ -137,14 +137,14 @@ step('a person from a directory service gets her shared home', async () => {
 
 step('a job never runs as somebody else', async () => {
   const { a, b } = world;
-  const refused = await attempt(a, as('alice', 'srun -w node-b touch /tmp/ran'));
+  const refused = await attempt(a, as('alice', 'srun -w node-b touch /var/tmp/ran'));
   assert.match(refused.text, /UID 1000 is alice on node-a, but bob on node-b, but erin on node-c/);
   // The controller has not heard of these two yet.
   await asRoot(a, 'useradd -u 1500 xia');
   await asRoot(b, 'useradd -u 1500 yan');
-  await attempt(a, as('xia', 'sbatch --mem=10 -o /dev/null -w node-b --wrap "touch /tmp/ran"'));
+  await attempt(a, as('xia', 'sbatch --mem=10 -o /dev/null -w node-b --wrap "touch /var/tmp/ran"'));
   assert.notEqual(
-    (await attempt(a, as('xia', 'srun --immediate=20 --mem=10 -w node-b touch /tmp/ran'))).exitCode,
+    (await attempt(a, as('xia', 'srun --immediate=20 --mem=10 -w node-b touch /var/tmp/ran'))).exitCode,
     0,
   );
   await untilOutput(
@@ -152,7 +152,7 @@ step('a job never runs as somebody else', async () => {
     "squeue -h -t running,completing; squeue -h -o '%k' | grep -v 'UID 1500 is xia'; echo end",
     /^end\n$/,
   );
-  assert.equal((await attempt(b, 'test -e /tmp/ran')).exitCode, 1);
+  assert.equal((await attempt(b, 'test -e /var/tmp/ran')).exitCode, 1);
   await asRoot(a, 'scancel --user xia; userdel xia');
   await asRoot(b, 'userdel yan');
   await waitForHealthy(a);
@@ -205,12 +205,12 @@ step('a job is refused where its group has another meaning', async () => {
   const { text } = await login(
     'carol',
     a,
-    'sg cards -c "srun --immediate=60 --mem=10 -w node-b touch /tmp/ran"',
+    'sg cards -c "srun --immediate=60 --mem=10 -w node-b touch /var/tmp/ran"',
   );
   assert.match(text, /GID 880 is the group docker on node-b/);
-  await login('carol', a, 'sg cards -c "sbatch --mem=10 -w node-b --wrap \\"touch /tmp/ran\\""');
+  await login('carol', a, 'sg cards -c "sbatch --mem=10 -w node-b --wrap \\"touch /var/tmp/ran\\""');
   await untilOutput(a, "squeue -h -t pending -o '%k'", /GID 880 is the group docker on node-b/);
-  assert.equal((await attempt(b, 'test -e /tmp/ran')).exitCode, 1);
+  assert.equal((await attempt(b, 'test -e /var/tmp/ran')).exitCode, 1);
   assert.equal((await login('carol', a, 'sg cards -c "srun --mem=10 -w node-a id -gn"')).text, 'cards\n');
   await asRoot(a, 'scancel --user carol; groupdel cards');
   await asRoot(b, 'groupdel docker');

@@ -1,9 +1,8 @@
 // Runs the scripts in examples/ with the real frameworks. Each host has a LAN of its own, a docker0, and its name at 127.0.1.1.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done } from '../../harness/cluster/agent-service.ts';
 import { atHome, loginPackages, missingForSoak, shell, startCluster } from '../../harness/cluster/cluster.ts';
-import { wheelsOf } from '../../harness/cluster/wheels.ts';
+import { wheelsOf, workflowPackages } from '../../harness/cluster/wheels.ts';
 import { must } from '../../harness/command.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -12,7 +11,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForSoak());
 const packages = [...loginPackages, 'python3-torch'];
-const frameworks = ['dask-jobqueue', 'submitit', 'snakemake', 'snakemake-executor-plugin-slurm'];
 let lab: Lab;
 after(() => lab?.stop());
 
@@ -47,21 +45,22 @@ test('an MPI program runs on two hosts', async () => {
   assert.match(await batch('mpi.sh'), /^2 ranks$/m);
 });
 
+test("a job script's own choice of interfaces for MPI wins", async () => {
+  const mpirun = 'mpirun --mca pml ob1 --mca btl tcp,self --mca btl_tcp_if_exclude lo,docker0,lan0 ./mpi_sum';
+  assert.match(await batch(`--nodes=2 --ntasks=2 --wrap '${mpirun}'`), /^2 ranks$/m);
+});
+
 test('dask, submitit and Snakemake each finish a workflow', async () => {
-  const [a, ...others] = lab.hosts as [Host, ...Host[]];
-  must('cp', ['-a', wheelsOf(debianTree('trixie', packages), frameworks), a.outside('/opt/wheels')]);
-  await done(
-    a,
-    [
-      'sh',
-      '-c',
-      `python3 -m venv /opt/env && /opt/env/bin/pip install --no-index -f /opt/wheels ${frameworks.join(' ')}`,
-    ],
-    600_000,
+  const wheels = wheelsOf(debianTree('trixie', packages), workflowPackages);
+  must('cp', ['-a', wheels, lab.host('node-b').outside('/opt/wheels')]);
+  await run(
+    `python3 -m venv env; env/bin/pip install --no-index -f /opt/wheels ${workflowPackages.join(' ')}`,
   );
-  for (const host of others) must('cp', ['-a', a.outside('/opt/env'), host.outside('/opt/env')]);
-  const inEnv = (script: string) => run(`. /opt/env/bin/activate; ${script}`);
+  const inEnv = (script: string) => run(`. env/bin/activate; ${script}`);
   assert.equal(await inEnv('python3 dask_sum.py'), '328350\n');
   assert.equal(await inEnv('python3 submitit_squares.py'), '[1, 4, 9]\n');
-  assert.equal(await inEnv('snakemake --executor slurm --jobs 2 >&2; cat squares.txt'), '4\n9\n');
+  assert.equal(
+    await inEnv('snakemake --executor slurm --slurm-requeue --jobs 2 >&2; cat squares.txt'),
+    '4\n9\n',
+  );
 });

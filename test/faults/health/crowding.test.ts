@@ -30,12 +30,12 @@ step('a job that fills the scratch space of all members stops only its user, who
   controller = await controllerOf(lab);
   worker = lab.hosts.find(each => each !== controller) ?? a;
   const before = await agents();
-  const fill = 'srun --mem=10 -N3 sh -c "dd if=/dev/zero of=\\$TMPDIR/../../big bs=1M"';
+  const fill = 'srun --mem=10 -N3 dd if=/dev/zero of=/scratch/eve/big bs=1M';
   const { stderr } = await a.run(asEve(fill), { timeoutMs: 400_000 });
   assert.equal(stderr.match(/Disk quota exceeded/g)?.length, 3, stderr);
   await jobsRun();
-  const write = 'srun --mem=10 -N3 sh -c "head -c 50M /dev/zero >\\$TMPDIR/f && echo \\$TMPDIR"';
-  assert.match(await done(a, asUser(write), 240_000), /^(\/scratch\/ada\/\.tmpdirs\/\d+\n){3}$/);
+  const write = 'srun --mem=10 -N3 sh -c "head -c 50M /dev/zero >\\$TMPDIR/f && stat -fc %T \\$TMPDIR"';
+  assert.match(await done(a, asUser(write), 240_000), /^(btrfs\n){3}$/);
   await untilStatus(a, /eve has filled \/scratch\/eve with [\d.]+ [GM]iB/);
   assert.deepEqual(await agents(), before);
   for (const host of lab.hosts) await done(host, asEve('rm /scratch/eve/big'));

@@ -46,14 +46,14 @@ test('local files move into the shared folders once the jobs have ended, and no 
   await asRoot(a, 'clusterctl user add ada --group vision; clusterctl user add bob');
   await atHome(a, `${fillHome}; echo older >both`);
   await atHome(b, 'echo newer >both; truncate -s 10M sparse');
-  const job = 'until [ -e /tmp/go ]; do sleep 1; done; echo late >~/result';
+  const job = 'until [ -e /var/tmp/go ]; do sleep 1; done; echo late >~/result';
   await atHome(c, `sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap '${job}'`);
   await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
   const moved = asRoot(a, 'clusterctl home set /lustre/lab --yes --timeout 8m');
   await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
   await untilOutput(a, 'sinfo -hN -o %T | grep -c drain', /^3$/m);
   await atHome(a, "sbatch --mem=10 -o /dev/null --wrap 'cat thesis.tex >queued'");
-  await shell(c, 'touch /tmp/go');
+  await shell(c, 'touch /var/tmp/go');
   await moved;
   await waitForHealthy(a);
   await untilOutput(a, 'squeue -h; echo end', /^end/);

@@ -96,7 +96,7 @@ step('a waiting job says why, and when it may start', async () => {
 
 step('only its owner and root see the output, and no link leads to another file', async () => {
   const { a } = people;
-  const id = await submit('--wait -w node-a -o /tmp/out', 'echo my secret');
+  const id = await submit('--wait -w node-a -o /var/tmp/out', 'echo my secret');
   assert.match(await ada(`clusterctl job show ${id}`), /my secret/);
   assert.match(await shell(a, `clusterctl job show ${id}`), /my secret/);
   const anonymous = `curl -s -H 'Content-Type: application/json' -d '{"id": "${id}"}' 127.0.0.1:7480/api/job`;
@@ -107,14 +107,14 @@ step('only its owner and root see the output, and no link leads to another file'
   }
   await ada('(umask 077; echo my secret >private; cp private shadow)');
   const own = (
-    await bob('mkdir /tmp/bob; sbatch --parsable --wait -w node-a -o /tmp/bob/shadow --wrap true')
+    await bob('mkdir /var/tmp/bob; sbatch --parsable --wait -w node-a -o /var/tmp/bob/shadow --wrap true')
   ).trim();
   const tricks = {
-    'ln -sf ~ada/private /tmp/bob/shadow': /it is a link/,
-    'ln -sf /etc/shadow /tmp/bob/shadow': /it is a link/,
-    'rm /tmp/bob/shadow; mkfifo /tmp/bob/shadow': /not a file of the job's owner/,
-    'rm -r /tmp/bob; ln -s /etc /tmp/bob': /not a file of the job's owner/,
-    'ln -sfn ~ada /tmp/bob': /cannot reach it/,
+    'ln -sf ~ada/private /var/tmp/bob/shadow': /it is a link/,
+    'ln -sf /etc/shadow /var/tmp/bob/shadow': /it is a link/,
+    'rm /var/tmp/bob/shadow; mkfifo /var/tmp/bob/shadow': /not a file of the job's owner/,
+    'rm -r /var/tmp/bob; ln -s /etc /var/tmp/bob': /not a file of the job's owner/,
+    'ln -sfn ~ada /var/tmp/bob': /cannot reach it/,
   };
   for (const [trick, refusal] of Object.entries(tricks))
     for (const text of [

@@ -72,63 +72,13 @@ for (const { heading, script } of firstJobs.filter(each => each.heading !== cont
 
 const version = 'python -c "import six; print(six.__version__)" 2>&1 | tail -n 1';
 
-step('a job gets the locked version on a used node and on a new one, however it starts Python', async () => {
-  await ada(
-    'uv init -q --no-package six; cd six; sed -i s/six/locked/ pyproject.toml; uv add -q six==1.16.0; srun -w node-b uv sync -q',
-  );
-  const starts = ['source .venv/bin/activate 2>/dev/null; ', '.venv/bin/', 'uv run --no-sync '];
-  for (const [at, start] of starts.entries()) {
-    const wanted = at % 2 === 0 ? '1.17.0' : '1.16.0';
-    const job = `srun -Q -N2 -w node-b,node-c bash -c '${start}${version}'`;
-    assert.equal(await ada(`cd six; uv add -q six==${wanted}; ${job}`), `${wanted}\n${wanted}\n`, start);
-  }
-});
-
-step(
-  'an environment that was activated before the submission reaches the nodes of the job, with its extras',
-  async () => {
-    const job = `srun -Q -N2 -w node-b,node-c bash -c '${version}' 2>/dev/null`;
-    assert.equal(
-      await ada(`cd six; uv add -q six==1.16.0; source .venv/bin/activate; cd; ${job}`),
-      '1.16.0\n1.16.0\n',
-    );
-    assert.equal(await ada(`cd six; uv add -q six==1.17.0; uv run ${job}`), '1.17.0\n1.17.0\n');
-    await ada(
-      'cd six; uv add -q --optional time tzdata; uv sync -q --extra time; srun -w node-b uv run python -c "import tzdata"',
-    );
-    const orphaned =
-      'source six/.venv/bin/activate; mv six moved; srun -w node-b echo ran || echo failed; mv moved six';
-    assert.match(await ada(orphaned), /error: cannot build \S+ on node-b.*\nfailed\n$/s);
-  },
-);
-
-step('a job script ends if its environment cannot be built', async () => {
-  const script = `cd six; cp uv.lock kept; echo damaged >uv.lock
-sbatch -Q -W -o out --wrap '. .venv/bin/activate; echo went on' || echo failed; mv kept uv.lock; cat out`;
-  assert.match(await ada(script), /^failed\n.*run "uv sync" in \S+\n$/s);
-});
-
-step(
-  'uv pip refuses to change one node only, and an environment of your own is the same on all',
-  async () => {
-    for (const start of ['cd six', 'source six/.venv/bin/activate']) {
-      const { exitCode, text } = await people.login('ada', people.a, `${start}; uv pip install tzdata`);
-      assert.equal(exitCode, 1);
-      assert.match(text, /on this machine only\nhint: run "uv add PACKAGE"/);
-    }
-    const own =
-      'mkdir own; cd own; uv venv -q; source .venv/bin/activate; uv pip install -q --link-mode=copy six==1.16.0';
-    assert.equal(await ada(`${own}; srun -Q -w node-b ${version}`), '1.16.0\n');
-  },
-);
-
 step('two people take turns in one project folder', async () => {
   const enter = 'cd /cluster/projects/vision';
   await ada(`${enter}; uv init -q --no-package .; uv add -q six==1.16.0`);
   assert.equal(await bob(`${enter}; uv add -q six==1.17.0; uv run -q ${version}`), '1.17.0\n');
   assert.equal(await ada(`${enter}; uv run -q ${version}`), '1.17.0\n');
   for (const person of [bob, ada])
-    assert.equal(await person(`${enter}; source .venv/bin/activate 2>/dev/null; ${version}`), '1.17.0\n');
+    assert.equal(await person(`${enter}; source .venv/bin/activate; ${version}`), '1.17.0\n');
 });
 
 step('a job from the terminal of a workspace runs as from a login', async () => {

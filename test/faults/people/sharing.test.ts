@@ -66,21 +66,21 @@ test("a user's one job starts before the rest of another user's 5,000 tasks", as
   await shell(people.a, 'scancel -p main');
 });
 
-test('each job has its own TMPDIR, which is deleted without following links', async () => {
-  const folder = await ada(
-    `touch kept; srun -w node-b --tmp=1 sh -c 'cd $TMPDIR; ln -s ~ link; mkdir d; touch d/f; chmod 0 d; pwd'`,
+test('each job has its own /tmp, which is deleted without following links', async () => {
+  const mount = await ada(
+    `touch kept; srun -w node-b --tmp=1 sh -c 'cd $TMPDIR; ln -s ~ link; mkdir d; touch d/f; chmod 0 d; findmnt -n $PWD'`,
   );
-  assert.match(folder, /^\/scratch\/ada\/\.tmpdirs\/\d+$/m);
+  assert.match(mount, /^\/tmp .*\/ada\/\.tmpdirs\/\d+\]/m);
   await untilOutput(people.b, 'ls /scratch/ada/.tmpdirs', /^$/);
   await ada('test -e kept; touch /scratch/ada/own; ! ls /scratch/bob.b');
 });
 
-test('a uv project in the home folder runs on every node, with its environment on scratch', async () => {
+test('a uv project in the home folder runs on every node', async () => {
   await giveUv(people);
   const output = await ada(
     `${newProject}; uv add -q ${sciencePackages.join(' ')}; srun -N3 uv run -q train.py`,
   );
-  assert.equal(output.match(/^\/scratch\/ada\//gm)?.length, 3, output);
+  assert.equal(output.match(/\/ada\/project\/\.venv$/gm)?.length, 3, output);
 });
 
 test('only its owner can enter a workspace and reach Jupyter in it, and nothing is left afterwards', async t => {
@@ -91,7 +91,7 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
   await shell(outside, `echo '${config}' >>/root/.ssh/config`);
   assert.match(
     await shell(outside, `ssh ${host} 'echo $(hostname) $CLUSTEROS_WORKSPACE $CUDA_VISIBLE_DEVICES $TMPDIR'`),
-    /^node-c (\d+) 0 \/scratch\/ada\/\.tmpdirs\/\1\n$/,
+    /^node-c \d+ 0 \/tmp\n$/,
   );
   await shell(
     outside,

@@ -8,7 +8,6 @@ import { must } from '../command.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { atHome, type ClusterOptions, loginPackages, shell, startCluster } from './cluster.ts';
-import { untilOutput } from './observe.ts';
 import { wheelsOf } from './wheels.ts';
 
 export async function startLab(options: ClusterOptions = {}) {
@@ -45,7 +44,6 @@ export async function giveUv({ a, b, c, outside }: People): Promise<void> {
   for (const host of [a, b, c]) {
     copyFileSync(join(await downloadUv(ownArchitecture, cacheFolder), 'uv'), host.outside('/usr/bin/uv'));
     host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${outside.ip}:8000/"]\n`);
-    await untilOutput(host, 'ls /usr/local/bin', /^uv$/m);
   }
 }
 

@@ -22,3 +22,5 @@ chroot . /tmp/pip/bin/pip wheel --quiet --no-cache-dir --wheel-dir /mnt "$@"`;
   renameSync(work, folder);
   return folder;
 }
+
+export const workflowPackages = ['dask-jobqueue', 'submitit', 'snakemake', 'snakemake-executor-plugin-slurm'];

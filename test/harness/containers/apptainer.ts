@@ -17,6 +17,7 @@ export const apptainerDependencies = [
   'libseccomp2',
   'squashfs-tools',
   'squashfuse',
+  'tzdata',
 ];
 
 /** conda-forge's build looks for these folders next to its own. */

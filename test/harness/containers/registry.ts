@@ -100,8 +100,9 @@ export class Registry {
   /**
    * Pushes busybox with the file /etc/version and the program /opt/bin/version, which prints it. Its python is a shell. Returns the digest.
    * @param extraBytes the size of a file that cannot be compressed
+   * @param settings replace those of the image (OCI Image Specification 1.1, "config")
    */
-  push(name: string, version: string, extraBytes = 0): string {
+  push(name: string, version: string, extraBytes = 0, settings: object = {}): string {
     using root = mkdtempDisposableSync(join(this.#folder, 'image-'));
     const files = {
       'etc/version': `${version}\n`,
@@ -135,7 +136,7 @@ export class Registry {
     const config = {
       os: 'linux',
       architecture: ownArchitecture,
-      config: { Env: ['PATH=/opt/bin:/bin'], Entrypoint: ['echo', 'entered'] },
+      config: { Env: ['PATH=/opt/bin:/bin'], Entrypoint: ['echo', 'entered'], ...settings },
       rootfs: { type: 'layers', diff_ids: [digestOf(layer)] },
     };
     const mediaType = 'application/vnd.oci.image.manifest.v1+json';

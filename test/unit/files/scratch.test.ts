@@ -1,5 +1,6 @@
 // What the cleaning deletes from the scratch folders, with the real find and rm.
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { neededBytes } from '../../../src/controllers/logins/scratch-limits.ts';
@@ -53,6 +54,19 @@ test('a folder goes as a whole after a month, unless a file in it was read, or i
   t.after(() => closeSync(file));
   assert.equal(await clean(31, 100), 'ada/read/often ada/read/rare bob/open/f');
 });
+
+testUnless(missingNamespaces())(
+  'the /tmp of a job stays while the job has no process of its user',
+  async t => {
+    const { clean } = await scratchWith(
+      t,
+      fileReadOn(0, 'ada/.tmpdirs/900001/f') + fileReadOn(0, 'bob/.tmpdirs/900002/f'),
+    );
+    const step = spawn('sleep', ['600'], { argv0: 'slurmstepd: [900001.extern]' });
+    t.after(() => step.kill());
+    assert.equal(await clean(1, 0), 'ada/.tmpdirs/900001/f');
+  },
+);
 
 testUnless(missingNamespaces())(
   'with noatime, data never goes, and a cache only once its user has been away',

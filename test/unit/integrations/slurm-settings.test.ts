@@ -134,6 +134,37 @@ test('a partition with tags becomes a node set with its own feature, which the m
   assert.equal(features({ partition: 'gpu' }), '', 'a tag cannot imitate a partition');
 });
 
+test("the partition gpu has the default one's limits, unless the lab has its own", () => {
+  const linesOf = (...partitions: object[]) =>
+    slurmConfText({
+      clusterName: 'lab',
+      controllers: [],
+      settings: accepted({ partitions }),
+      hasGpus: true,
+    }).match(/^PartitionName=gpu .*/gm);
+  const main = { name: 'main', default: true, maxTime: '60', tags: { use: 'all' } };
+  assert.deepEqual(linesOf(main), ['PartitionName=gpu Nodes=nodes_gpu Default=NO MaxTime=60 State=UP']);
+  assert.deepEqual(linesOf(main, { name: 'gpu' }), [
+    'PartitionName=gpu Nodes=ALL Default=NO MaxTime=infinite State=UP',
+  ]);
+  const isIn = (use: string, offersGpus: boolean) =>
+    featuresOf({ facts: {}, tags: { use } }, accepted({ partitions: [main] }), offersGpus).includes(
+      'partition_gpu',
+    );
+  assert.deepEqual([isIn('all', true), isIn('all', false), isIn('own', true)], [true, false, false]);
+});
+
+test("jobs get their own /tmp unless the lab's lines rule that out", () => {
+  const linesOf = (...extra: string[]) =>
+    slurmConfText({ clusterName: 'lab', controllers: [], settings: accepted({ extra }), hasNamespaces: true })
+      .match(/^(PrologFlags|JobContainerType)=.*/gm)
+      ?.join(' ');
+  assert.equal(linesOf(), 'PrologFlags=Contain JobContainerType=job_container/tmpfs');
+  assert.equal(linesOf('PrologFlags=X11'), 'JobContainerType=job_container/tmpfs PrologFlags=X11');
+  for (const line of ['PrologFlags=Serial', 'JobContainerType=job_container/none'])
+    assert.equal(linesOf(line), line);
+});
+
 test('a job that requests no memory gets the smallest memory per CPU of all workers', () => {
   const assignments = [{ service: 'slurm', role: 'worker', node: 'a', token: 1 }];
   const of = (machines: readonly Facts[], settings = {}) => {

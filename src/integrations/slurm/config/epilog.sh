@@ -1,9 +1,13 @@
 #!/bin/sh
 # SLURM's Epilog. It must not fail, because SLURM would drain the node.
-: "${gpu_jobs:?}" "${ended_jobs:?}" "${epilogs_kept:?}" "${scratch:?}" "${scratch_ready:?}" "${tmpdirs:?}" "${scopes:?}" "${untraceable:?}"
+: "${gpu_jobs:?}" "${ended_jobs:?}" "${epilogs_kept:?}" "${scratch:?}" "${scratch_ready:?}" "${tmpdirs:?}" "${scopes:?}" "${untraceable:?}" "${namespaces:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 # Programs are left if slurmstepd has died, or has given up on a fork bomb.
 for each in "$scopes"/*slurmstepd.scope/"job_$SLURM_JOB_ID"/step_*/user/cgroup.kill; do [ ! -e "$each" ] || echo 1 >"$each"; done
+# So is the job's namespace. It would keep the memory of its /dev/shm, and the job could not run here again.
+for each in "$namespaces/${SLURM_JOB_ID:?}" "$namespaces/$SLURMD_NODENAME/$SLURM_JOB_ID"; do
+  [ ! -d "$each" ] || { umount --lazy "$each"; rm -rf --one-file-system "$each"; }
+done
 [ ! -e "$gpu_jobs/$SLURM_JOB_ID" ] || rm -f "$gpu_jobs/$SLURM_JOB_ID"
 [ -d "$ended_jobs" ] || mkdir -m 700 "$ended_jobs"
 date "+$SLURM_JOB_ID %s" >"$ended_jobs/$((SLURM_JOB_ID % epilogs_kept))"

@@ -1,23 +1,23 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
+import { keepBlock } from '../../../host/blocks.ts';
 import { confMark } from '../../../host/file-text.ts';
 import { homeMountUnit } from '../../../host/home-mount.ts';
+import type { Host } from '../../../host/host.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { untraceable } from '../../../host/untraceable.ts';
 import { jobProgram } from '../../../model/containers.ts';
-import { sharedFolder } from '../../../model/folders.ts';
+import { projectsFolder, sharedFolder } from '../../../model/folders.ts';
 import {
-  cacheVariables,
-  environmentsName,
   imagesName,
+  loginTmpName,
   scratchFolder,
   scratchReadyFile,
   tmpdirsName,
-  uvScriptFile,
 } from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
 import { epilogsKept } from '../limits.ts';
 import { files, folders } from '../names.ts';
-import type { GeneratedFile } from './generated-files.ts';
+import { type GeneratedFile, generate } from './generated-files.ts';
 
 /**
  * @param ips IPv4 addresses of all members
@@ -80,12 +80,53 @@ const epilog = withVariables(
     gpu_jobs: folders.gpuJobs,
     ended_jobs: folders.endedJobs,
     epilogs_kept: epilogsKept,
+    namespaces: folders.namespaces,
     scopes: folders.scopes,
     untraceable: untraceable.join(' '),
     ...scratchVariables,
   },
   confMark,
 );
+
+/** The files with which each job gets its own /tmp and /dev/shm (job_container.conf(5)). */
+export const namespaceFiles: readonly GeneratedFile[] = [
+  {
+    path: files.jobTmp,
+    text: withVariables(
+      readScript(new URL('./job-tmp.sh', import.meta.url)),
+      { untraceable: untraceable.join(' '), ...scratchVariables },
+      confMark,
+    ),
+    mode: 0o755,
+  },
+  {
+    path: files.namespaceConf,
+    text: `${confMark}
+# With Shared, a job sees the shared folders when they are mounted again. The script has a time limit of its own.
+BasePath=${folders.namespaces} AutoBasePath=true Shared=true CloneNSScript=${files.jobTmp} CloneNSScript_Wait=0
+`,
+    mode: 0o644,
+  },
+];
+
+const sshdSessions = '/etc/pam.d/sshd';
+
+/** Makes SSH sessions from members part of their user's job. Without `isWanted`, undoes that. */
+export async function keepAdoption(host: Host, isWanted: boolean): Promise<void> {
+  if ((await host.readFile(sshdSessions)) === undefined) return;
+  const text = withVariables(
+    readScript(new URL('./adopt.sh', import.meta.url)),
+    {
+      namespaces: folders.namespaces,
+      scopes: folders.scopes,
+      gpu_jobs: folders.gpuJobs,
+    },
+    confMark,
+  );
+  if (isWanted) await generate(host, { path: files.adopt, text, mode: 0o755 });
+  const line = `session optional pam_exec.so quiet stdout type=open_session ${files.adopt}`;
+  await keepBlock(host, sshdSessions, isWanted ? [line] : []);
+}
 
 const taskProlog = (ips: readonly string[], hasPlugin: boolean, device = '') =>
   withVariables(
@@ -94,13 +135,10 @@ const taskProlog = (ips: readonly string[], hasPlugin: boolean, device = '') =>
       network: networkOf(ips),
       device,
       has_plugin: String(hasPlugin),
-      uv: uvScriptFile,
-      environments: environmentsName,
       gres_conf: files.gresConf,
-      ...scratchVariables,
-      caches: cacheVariables('%u')
-        .map(pair => pair.join('='))
-        .join(' '),
+      scratch: scratchFolder,
+      login_tmp: loginTmpName,
+      spool: folders.spool,
     },
     confMark,
   );
@@ -123,6 +161,7 @@ const containerScript = withVariables(
     _scratch_ready: scratchReadyFile,
     _images: imagesName,
     _shared: sharedFolder,
+    _projects: projectsFolder,
     _spool: folders.spool,
   },
   confMark,

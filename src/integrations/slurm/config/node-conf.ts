@@ -5,17 +5,19 @@ import { basename, dirname } from 'node:path';
 import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { pluginFor } from '../../../model/containers.ts';
-import type { ClusterView } from '../../../model/view.ts';
+import { type ClusterView, isOnLoopback } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
 import { files, folders, mungeKey } from '../names.ts';
 import { controllerCandidates, ownNode } from '../plan/candidates.ts';
 import { releaseOf, versionOf } from '../plan/versions.ts';
+import { keepApptainerConf } from './apptainer-conf.ts';
 import { generate } from './generated-files.ts';
-import { jobFiles } from './job-files.ts';
+import { jobFiles, keepAdoption, namespaceFiles } from './job-files.ts';
+import { keepLocalCommands } from './local-commands.ts';
 import { settingsIn } from './node-resources.ts';
 import { keepOriginals } from './originals.ts';
-import { slurmConfText } from './slurm-conf.ts';
+import { allowsNamespaces, slurmConfText } from './slurm-conf.ts';
 
 /** Marker that stays at the end of slurm.conf until the agent has asked slurmd to reread the file. */
 const unread = '# Not read by slurmd yet.\n';
@@ -27,16 +29,25 @@ export function nodeConfText(view: ClusterView): string {
   const [first] = controllers;
   const accounting = settings.accounting.enabled && first ? { accountingHost: first.ip } : {};
   const { clusterName } = view;
-  const hasScratch = ownNode(view)?.capabilities.includes('logins') === true;
   return slurmConfText({
     clusterName,
     controllers,
     settings,
-    hasScratch,
+    hasScratch: hasLogins(view),
+    hasNamespaces: hasNamespaces(view),
     confines: confines(view),
     ...accounting,
   });
 }
+
+const hasLogins = (view: ClusterView, node = ownNode(view)) => node?.capabilities.includes('logins') === true;
+
+/** Whether each job on the node gets its own /tmp and /dev/shm. Earlier releases of SLURM lack CloneNSScript. */
+export const hasNamespaces = (view: ClusterView, node = ownNode(view)) =>
+  hasLogins(view, node) &&
+  !isOnLoopback(view) &&
+  (releaseOf(versionOf(node)) ?? '') >= '24.11' &&
+  allowsNamespaces(settingsIn(view));
 
 /** Whether this node limits jobs to the resources that they requested. */
 export function confines(view: ClusterView): boolean {
@@ -56,14 +67,19 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
   // First write the files that slurm.conf refers to, because jobs fail without them.
   let isNew = false;
-  for (const file of jobFiles(
-    ips,
-    host.interfaceWith(view.self.ip),
-    confines(view),
-    await pluginOn(host, view),
-    releaseOf(versionOf(ownNode(view))),
-  ))
+  const release = releaseOf(versionOf(ownNode(view)));
+  for (const file of [
+    ...jobFiles(ips, host.interfaceWith(view.self.ip), confines(view), await pluginOn(host, view), release),
+    ...(hasNamespaces(view) ? namespaceFiles : []),
+  ])
     if (await generate(host, file)) isNew = true;
+  if (!allowsNamespaces(settingsIn(view)) && (await isGenerated(host, files.namespaceConf)))
+    await host.removeFile(files.namespaceConf);
+  if (hasLogins(view) && !isOnLoopback(view)) {
+    await keepAdoption(host, hasNamespaces(view) && confines(view));
+    await keepApptainerConf(host, true);
+    await keepLocalCommands(host, settingsIn(view).failoverSeconds);
+  }
   const text = nodeConfText(view);
   const present = await textOrEmpty(host, files.slurmConf);
   if (!isNew && (present === text || (present === `${text}${unread}` && !serves))) return;

@@ -44,6 +44,21 @@ export function memoryPerCpuMib(view: ClusterView): number {
   return Math.max(memoryPerCpuMibStep, Math.floor(least / memoryPerCpuMibStep) * memoryPerCpuMibStep);
 }
 
+export type SlurmPartition = Partition & { readonly needsGpu?: true };
+
+/**
+ * Adds the partition `gpu`, which job scripts from other clusters ask for, unless the lab has its own. It is the part of the default
+ * partition that has GPUs, with the same limits.
+ */
+export function partitionsOf(
+  { partitions }: Pick<SlurmSettings, 'partitions'>,
+  hasGpus: boolean,
+): readonly SlurmPartition[] {
+  const main = partitions.find(each => each.default);
+  if (!hasGpus || !main || partitions.some(({ name }) => name.toLowerCase() === 'gpu')) return partitions;
+  return [...partitions, { ...main, name: 'gpu', default: false, needsGpu: true }];
+}
+
 /** The SLURM feature that assigns a machine to a partition. */
 export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
   return `partition_${featureWord(name)}`;
@@ -56,7 +71,8 @@ export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
  */
 export function featuresOf(
   { facts: { arch, link, os, gpus }, tags }: Pick<ViewNode, 'facts' | 'tags'>,
-  { partitions }: Pick<SlurmSettings, 'partitions'>,
+  settings: Pick<SlurmSettings, 'partitions'>,
+  offersGpus = false,
 ): readonly string[] {
   // The worker adds the vendors of the cards that it offers. It offers none of Intel's.
   const gpu = gpus?.find(({ vendor }) => vendor === 'intel')?.vendor;
@@ -64,8 +80,8 @@ export function featuresOf(
   const labels = pairs.flatMap(([key, value]) => (value === undefined ? [] : `${key}_${value}`));
   // The `partition_` prefix is reserved. Otherwise, a tag such as partition=gpu would put the machine into a partition.
   const words = labels.map(featureWord).filter(each => !each.startsWith('partition_'));
-  const places = partitions
-    .filter(each => selectsByTags(each) && hasTags({ tags }, each.tags))
+  const places = partitionsOf(settings, offersGpus)
+    .filter(each => selectsNodes(each) && hasTags({ tags }, each.tags))
     .map(partitionFeature);
   return [...new Set(words), ...places].toSorted();
 }
@@ -75,8 +91,8 @@ export const anySite = 'any_site';
 /** The features of a node at the site with this number. Unlike a name, a number in the constraint of a waiting job survives a change of the tags. */
 export const siteFeatures = (site = 1): readonly string[] => [anySite, `site${site}`];
 
-export function selectsByTags({ tags }: Pick<Partition, 'tags'>): boolean {
-  return Object.keys(tags).length > 0;
+export function selectsNodes({ tags, needsGpu }: Pick<SlurmPartition, 'tags' | 'needsGpu'>): boolean {
+  return needsGpu === true || Object.keys(tags).length > 0;
 }
 
 function featureWord(text: string): string {

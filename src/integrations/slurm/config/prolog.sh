@@ -10,7 +10,8 @@ refuse() {
   [ -z "$SLURM_ARRAY_JOB_ID" ] || scontrol hold "$SLURM_ARRAY_JOB_ID" 2>/dev/null
   scontrol update JobId="$SLURM_JOB_ID" Comment="$1"
   scontrol notify "$SLURM_JOB_ID" "$1"
-  scontrol requeuehold "$SLURM_JOB_ID" || scancel "$SLURM_JOB_ID"
+  # slurmd cancels a job that cannot be requeued. If that had been done here, slurmd would try again for minutes.
+  scontrol requeuehold "$SLURM_JOB_ID"
   exit 1
 }
 # A local account may be another person than the one who has this UID on the member that has submitted the job.

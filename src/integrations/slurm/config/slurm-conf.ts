@@ -3,10 +3,10 @@
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../../host/file-text.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
-import { type Partition, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
+import { plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
 import { fairShareWeight, messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
-import { partitionFeature, selectsByTags } from './node-resources.ts';
+import { partitionFeature, partitionsOf, type SlurmPartition, selectsNodes } from './node-resources.ts';
 
 export interface SlurmConf {
   /** Name of the cluster. SLURM allows up to 40 characters: lower-case letters, digits, `-` and `_` (slurm.conf(5)). */
@@ -19,6 +19,12 @@ export interface SlurmConf {
   /** Whether the machine can limit jobs to the resources that they requested (capabilities.ts). */
   readonly confines?: boolean;
   readonly hasScratch?: boolean;
+  /** Whether jobs on this machine get their own /tmp and /dev/shm. */
+  readonly hasNamespaces?: boolean;
+  /** Only for slurmctld: whether other machines may have such namespaces. Their slurmd waits for slurmctld to ask for each. */
+  readonly contains?: boolean;
+  /** Only for slurmctld: whether the cluster has the partition `gpu` even if the settings lack it. */
+  readonly hasGpus?: boolean;
   /** Only for slurmctld: whether some user has a limit. */
   readonly enforcesLimits?: boolean;
   /** slurmdbd's address, as seen by the daemon that reads this file. If undefined, accounting is disabled. */
@@ -44,6 +50,9 @@ export function slurmConfText({
   memoryPerCpuMib,
   confines = false,
   hasScratch = false,
+  hasNamespaces = false,
+  contains = hasNamespaces,
+  hasGpus = false,
   enforcesLimits = false,
   accountingHost,
   local,
@@ -65,11 +74,14 @@ export function slurmConfText({
     // Each task of an array counts as a job. A longer queue could not be copied to the standbys.
     MaxArraySize: 20_001,
     MaxJobCount: 80_000,
+    ScronParameters: 'enable',
+    ...(contains && allowsNamespaces(settings) && { PrologFlags: 'Contain' }),
+    ...(hasNamespaces && allowsNamespaces(settings) && { JobContainerType: 'job_container/tmpfs' }),
     ...(hasScratch && { TmpFS: scratchFolder }),
     ...(isAccounted && fairShare),
     ...(isAccounted && enforcesLimits && { AccountingStorageEnforce: 'limits' }),
   }).map(([key, value]) => unlessSet(key, String(value)));
-  const partitions = settings.partitions.map(each => partitionLines(each, isAccounted));
+  const partitions = partitionsOf(settings, hasGpus).map(each => partitionLines(each, isAccounted));
   return `${confMark}
 ClusterName=${name}
 ${controllers.map(({ hostName, ip }) => `SlurmctldHost=${hostName}(${ip})\n`).join('')}AuthType=auth/munge
@@ -109,6 +121,10 @@ ${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTyp
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
+/** False if the lab has chosen another plugin, or flags that do not include Contain (slurm.conf(5), PrologFlags). */
+export const allowsNamespaces = ({ extra }: SlurmSettings) =>
+  !extra.some(line => /^(JobContainerType=(?!.*tmpfs)|PrologFlags=(?!.*(Contain|X11|RunInJob)))/i.test(line));
+
 /** A user's only job comes first (job-submit.ts). Then past use decides, and then age. */
 const fairShare = {
   PriorityType: 'priority/multifactor',
@@ -121,7 +137,7 @@ const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4'
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
@@ -164,14 +180,14 @@ AccountingStorageTRES=gres/gpu,gres/shard
 `;
 }
 
-function partitionLines(partition: Partition, isAccounted: boolean): string {
+function partitionLines(partition: SlurmPartition, isAccounted: boolean): string {
   const { name, maxTime, default: isDefault } = partition;
   const options = { ...(isAccounted && billing), ...partition.options };
   const set = `nodes_${name}`;
-  const nodes = selectsByTags(partition) ? `NodeSet=${set} Feature=${partitionFeature(partition)}\n` : '';
+  const nodes = selectsNodes(partition) ? `NodeSet=${set} Feature=${partitionFeature(partition)}\n` : '';
   const words = [
     `PartitionName=${name}`,
-    `Nodes=${selectsByTags(partition) ? set : 'ALL'}`,
+    `Nodes=${selectsNodes(partition) ? set : 'ALL'}`,
     `Default=${isDefault ? 'YES' : 'NO'}`,
     `MaxTime=${maxTime}`,
     'State=UP',

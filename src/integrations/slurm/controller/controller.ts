@@ -19,7 +19,7 @@ import { canKeepAccounts } from '../accounting/accounting.ts';
 import { hasLimits } from '../accounting/fair-share.ts';
 import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
-import { operatorLines } from '../config/node-conf.ts';
+import { confines, hasNamespaces, operatorLines } from '../config/node-conf.ts';
 import { failoverMs, memoryPerCpuMib, settingsIn, unreadableSettings } from '../config/node-resources.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
 import { killDaemon, pidOf, slurmctld, startLimitOf } from '../daemons/daemons.ts';
@@ -151,6 +151,11 @@ async function confsFor(
     clusterName: view.clusterName,
     controllers: [{ hostName, ip: view.self.ip }],
     memoryPerCpuMib: memoryPerCpuMib(view),
+    contains: view.nodes.some(node => hasNamespaces(view, node)),
+    // slurmctld does not need these, but programs read them with "scontrol show config".
+    confines: confines(view),
+    hasNamespaces: hasNamespaces(view),
+    hasGpus: await hasHadGpus(host, view),
     // SLURM refuses the jobs of users without an association, so wait until the accounting has run once.
     enforcesLimits:
       hasLimits(view) && (await host.listFolder(folders.state)).includes(basename(files.accountingDump)),
@@ -160,6 +165,15 @@ async function confsFor(
     wanted: slurmConfText({ ...common, settings, local: `${await operatorLines(host)}${version}` }),
     plain: slurmConfText({ ...common, settings: plainSettings(settings), local: version }),
   };
+}
+
+/** A partition that goes takes its jobs with it, so `gpu` must outlast the only card. Standbys copy the mark with the queue. */
+async function hasHadGpus(host: Host, { nodes }: ClusterView): Promise<boolean> {
+  const state = await host.listFolder(folders.state);
+  if (state.includes(basename(files.gpuMark))) return true;
+  const hasGpus = nodes.some(({ facts }) => (facts.gpuCount ?? 0) > 0);
+  if (hasGpus && state.length > 0) await host.writeFile(files.gpuMark, '', { mode: 0o600, owner: 'slurm' });
+  return hasGpus;
 }
 
 /** Waits up to `workerKeyTimeoutMs` for munged on all reachable workers to switch to `key`. */

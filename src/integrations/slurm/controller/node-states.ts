@@ -13,7 +13,7 @@ import {
   scontrol,
   squeue,
 } from '../commands.ts';
-import { partitionFeature, selectsByTags, settingsIn } from '../config/node-resources.ts';
+import { partitionFeature, partitionsOf, selectsNodes, settingsIn } from '../config/node-resources.ts';
 import { keepSites } from '../config/one-site.ts';
 import { nodeJobsMax } from '../limits.ts';
 import { ownReasons } from '../plan/availability.ts';
@@ -78,7 +78,7 @@ async function keepPartitions(
   view: Pick<ClusterView, 'settings'>,
   nodes: readonly SlurmNode[],
 ): Promise<void> {
-  for (const partition of settingsIn(view).partitions.filter(selectsByTags)) {
+  for (const partition of partitionsOf(settingsIn(view), true).filter(selectsNodes)) {
     const wanted = nodes.filter(({ features }) => features.includes(partitionFeature(partition)));
     const present = nodes.filter(({ partitions }) => partitions.includes(partition.name));
     if (wanted.length === present.length && wanted.every(each => present.includes(each))) continue;

@@ -71,6 +71,13 @@ local function warn_about_mail(job)
   slurm.log_user('%s', 'warning: no mail will be sent. For notifications, ask an administrator to run "clusterctl cluster notify set"')
 end
 
+local function warn_about_tmp(job)
+  local output = job.std_out or "slurm.out"
+  if output:sub(1, 1) ~= "/" then output = (job.work_dir or "") .. "/" .. output end
+  if (job.script or "") == "" or not (output:find("^/tmp/") or output:find("^/dev/shm/")) or not content(config.namespace_conf) then return end
+  slurm.log_user('%s', "warning: the output will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder")
+end
+
 -- SLURM's own limits for each user need accounting, and none of them counts bytes.
 -- The tasks and the bytes of each user in the queue. slurmctld replaces its table of jobs at most once a second,
 -- so the submissions in between are added here.
@@ -211,7 +218,7 @@ function slurm_job_submit(job, partitions)
     slurm.log_user('%s', refusal)
     return slurm.ERROR
   end
-  for _, step in ipairs({ prefer_only_job, warn_about_mail, stay_in_site }) do
+  for _, step in ipairs({ prefer_only_job, warn_about_mail, warn_about_tmp, stay_in_site }) do
     local done, why = pcall(step, job, partitions)
     if not done then pcall(slurm.log_error, "ClusterOS cannot check a job submission: %s", tostring(why)) end
   end

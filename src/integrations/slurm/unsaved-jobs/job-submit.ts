@@ -1,6 +1,6 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
 // has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
-// job. It also keeps one user from filling the queue, lets a user's only job go first, keeps a job within one site, and warns about mail that nobody would get.
+// job. It also keeps one user from filling the queue, lets a user's only job go first, keeps a job within one site, and warns about mail or output that nobody would get.
 import { readScript } from '../../../host/scripts.ts';
 import { anySite } from '../config/node-resources.ts';
 import { fairShareWeight, requestBytesMax, requestsMax, userScriptMibMax } from '../limits.ts';
@@ -25,6 +25,7 @@ const config = {
   controller_conf: files.controllerConf,
   has_webhook: files.hasWebhook,
   mail_program: files.mailProgram,
+  namespace_conf: files.namespaceConf,
   refused_users: files.refusedUsers,
   sites: files.sites,
   any_site: anySite,

@@ -13,7 +13,8 @@ import { files } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';
 
-const refusalMs = 120_000;
+/** If a refused job ends before slurmd can cancel it, slurmd reports the failure again until slurmctld forgets the job (MinJobAge). */
+const refusalMs = 420_000;
 
 /** The reasons that slurmctld and slurmd 24.11 set (node_mgr.c, job_mgr.c, step_terminate_monitor.c). */
 const slurmReasons =

@@ -66,7 +66,11 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
       own.capabilities.includes('logins') && !isOnLoopback(view) ? await scratchMibOn(host, view) : 0,
     features: [
       ...new Set([
-        ...featuresOf(own, settingsIn(view)),
+        ...featuresOf(
+          own,
+          settingsIn(view),
+          lines.some(({ name }) => name === 'gpu'),
+        ),
         ...gpuFeatures,
         ...siteFeatures(sitesOf(view).get(own.id)),
       ]),

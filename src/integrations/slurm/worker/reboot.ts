@@ -5,7 +5,7 @@ import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { drainMark, isDrained, isOurDrain, nodesFrom, scontrol, squeue } from '../commands.ts';
-import { files } from '../names.ts';
+import { files, folders } from '../names.ts';
 
 async function hasRunSinceBoot(host: Host): Promise<boolean> {
   return (await host.readFile(files.workerBooted)) !== undefined;
@@ -24,10 +24,12 @@ export function markRun(host: Host, gresConf: string): Promise<void> {
  * @throws ServiceError
  */
 export async function giveUpJobs(host: Host, name: string): Promise<void> {
+  const hasRebooted = !(await hasRunSinceBoot(host));
+  // This file says whose prolog has run. A job that is requeued to this node would get none, and so no namespace.
+  if (hasRebooted) await host.removeFile(`${folders.spool}/cred_state`);
   const show = ['--oneliner', 'show', 'node', name];
   const [node] = nodesFrom(await scontrol(host, show, /not found|Invalid node name/i));
   if (!node?.words.some(word => /^(allocated|mixed|completing)$/.test(word))) return;
-  const hasRebooted = !(await hasRunSinceBoot(host));
   if (!hasRebooted && !(await hasOnlyEndedJobs(host, name))) return;
   // Keep the reason of an operator's drain. The node leaves the down state when slurmd registers (ReturnToService).
   const own = `${drainMark}${hasRebooted ? 'rebooted' : 'slurmd died'}`;

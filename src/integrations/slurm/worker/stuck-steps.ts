@@ -53,7 +53,8 @@ async function killWaitMs(host: Host): Promise<number> {
 
 /** A step that still has programs stays, because SLURM drains the node if they cannot be killed. */
 async function killEmptySteps(host: Host, job: string): Promise<void> {
-  const steps = await pgrep(host, '--full', `^slurmstepd: \\[${job}\\.`);
+  // The extern step only waits for the others, and then deletes the job's namespace.
+  const steps = await pgrep(host, '--full', `^slurmstepd: \\[${job}\\.[^e]`);
   if (steps.length === 0 || (await pgrep(host, '--parent', steps.join())).some(pid => !steps.includes(pid)))
     return;
   for (const pid of steps) await host.signal(pid, 'SIGKILL');

@@ -1,6 +1,9 @@
 // Tests the scripts that SLURM runs on each machine, in a real shell.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { jobFiles, networkOf } from '../../../../src/integrations/slurm/config/job-files.ts';
 
@@ -31,4 +34,20 @@ test('a task uses the network of the members, unless its environment selects ano
     /^export GLOO_SOCKET_IFNAME=tailscale0$/m,
     "another node's default is replaced",
   );
+});
+
+test("a user's own file of settings outranks the network of the members", () => {
+  using home = mkdtempDisposableSync(join(tmpdir(), 'clusteros-home-'));
+  mkdirSync(join(home.path, '.openmpi'));
+  writeFileSync(join(home.path, '.openmpi/mca-params.conf'), 'btl_tcp_if_exclude = lo\n');
+  writeFileSync(join(home.path, '.nccl.conf'), 'NCCL_SOCKET_IFNAME=eth1\n');
+  const prolog = jobFiles(['100.64.0.1'], 'tailscale0', false).find(({ path }) =>
+    path.endsWith('task-prolog'),
+  );
+  const { stdout } = spawnSync('sh', ['-c', prolog?.text ?? ''], {
+    env: { HOME: home.path },
+    encoding: 'utf8',
+  });
+  assert.match(stdout, /GLOO_SOCKET_IFNAME/);
+  assert.doesNotMatch(stdout, /OMPI|NCCL/);
 });
