@@ -1,6 +1,7 @@
 // An ordinary user runs images from real registries, on Debian 12 and 13 machines that were set up with one line each.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { labTree } from '../../harness/cluster/cluster.ts';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
 import { relocation } from '../../harness/containers/apptainer.ts';
@@ -136,11 +137,10 @@ step("an image has its working folder, its variables and its Python's modules", 
   assert.match(await ada(`${srun} --container-entrypoint x`), /^app\n$/m);
   const both = `BOTH=mine; export BOTH; ${srun} sh -c 'echo $BOTH'; ${srun} --container-env=BOTH sh -c 'echo $BOTH'`;
   assert.equal(await ada(both), 'image\nmine\n');
-  // The image has no Python of its own, so it gets the machine's.
-  await asRoot(
-    world.b,
-    "apt-get install -y python3; echo 'print(1)' >/usr/lib/python3/dist-packages/which.py",
-  );
+  // The image has no Python of its own, so it gets one through the machine's /usr.
+  const parts = 'usr/bin/python3* usr/lib/python3* usr/lib/*/libexpat.so*';
+  must('sh', ['-ec', `tar -c ${parts} | tar -xC "$0"`, world.b.outside('/')], { cwd: labTree() });
+  world.b.writeFile('/usr/lib/python3/dist-packages/which.py', 'print(1)\n', { mode: 0o644 });
   const python = `--container-mounts=/usr,/usr/lib:/lib,/usr/lib64:/lib64 /usr/bin/python3 -c 'import which'`;
   const own = `own=$(python3 -m site --user-site); mkdir -p $own; echo 'print(2)' >$own/which.py`;
   assert.equal(await ada(`${own}; ${srun} ${python}; PYTHONUSERBASE=~/.local ${srun} ${python}`), '1\n2\n');
