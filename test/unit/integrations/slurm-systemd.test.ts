@@ -61,7 +61,7 @@ test('with systemd and cgroup v2, slurmd limits jobs with cgroups', async () => 
   const conf = host.text('/etc/slurm/slurm.conf');
   assert.match(conf, /^ProctrackType=proctrack\/cgroup\nTaskPlugin=task\/cgroup,task\/affinity$/m);
   assert.match(conf, /^JobAcctGatherType=jobacct_gather\/cgroup$/m);
-  assert.match(host.text('/etc/slurm/clusteros-slurmctld.conf'), /^ProctrackType=proctrack\/linuxproc$/m);
+  assert.match(host.text('/etc/slurm/clusteros-slurmctld.conf'), /^ProctrackType=proctrack\/cgroup$/m);
   assert.deepEqual([worker().state, worker().detail], ['ready', '']);
 });
 

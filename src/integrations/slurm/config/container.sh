@@ -20,7 +20,7 @@ for (( ; $# > 0; )); do
     container-workdir) _workdir=$_value ;;
     container-env) for _each in ${_value//,/ }; do [ ! -v "$_each" ] || export "APPTAINERENV_$_each=${!_each}"; done ;;
     container-entrypoint) _verb=run ;;
-    no-container-entrypoint) _verb=exec ;;
+    no-container-entrypoint) _verb='exec' ;;
     container-remap-root) _root=(--fakeroot --ignore-subuid --ignore-fakeroot-command) ;;
     no-container-remap-root) _root=() ;;
     container-writable) _overlay=(--writable-tmpfs) ;;
