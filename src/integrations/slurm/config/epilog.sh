@@ -6,6 +6,8 @@ PATH=/usr/sbin:/usr/bin:/sbin:/bin
 for each in "$scopes"/*slurmstepd.scope/"job_$SLURM_JOB_ID"/step_*/user/cgroup.kill; do [ ! -e "$each" ] || echo 1 >"$each"; done
 # So is the job's namespace. It would keep the memory of its /dev/shm, and the job could not run here again.
 for each in "$namespaces/${SLURM_JOB_ID:?}" "$namespaces/$SLURMD_NODENAME/$SLURM_JOB_ID"; do
+  # A node can have a number as its name, and its folder has the namespaces of all its jobs.
+  [ "$each" != "$namespaces/$SLURMD_NODENAME" ] || continue
   [ ! -d "$each" ] || { umount --lazy "$each"; rm -rf --one-file-system "$each"; }
 done
 [ ! -e "$gpu_jobs/$SLURM_JOB_ID" ] || rm -f "$gpu_jobs/$SLURM_JOB_ID"
