@@ -97,7 +97,7 @@ const ownSettings = {
     .describe('Tailscale tag that identifies cluster devices.'),
   'integrations.tailscale.requireTag': trueOrFalse
     .default(true)
-    .describe('Accept only devices that have the tag in `integrations.tailscale.tag`.'),
+    .describe('Accept a device without that tag only if it has joined with a ticket.'),
 };
 
 type DeclaredName = `integrations.${string}.${string}`;

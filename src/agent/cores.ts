@@ -2,6 +2,7 @@
 // and transport are created from their state.
 
 import { Election } from '../election/election.ts';
+import { strangerTrustMs } from '../election/limits.ts';
 import type { MemberDescription, MemberRecord } from '../membership/member.ts';
 import { Membership } from '../membership/membership.ts';
 import { type ClusterState, clusterVersionMax } from '../model/state/cluster-state.ts';
@@ -17,8 +18,10 @@ export type CoreOptions = Omit<AgentOptions, 'sealer'>;
 export class Cores {
   readonly membership: Membership;
   readonly election: Election;
+  readonly #nowMs: () => number;
 
-  private constructor(membership: Membership, election: Election) {
+  private constructor(membership: Membership, election: Election, nowMs: () => number) {
+    this.#nowMs = nowMs;
     this.membership = membership;
     this.election = election;
   }
@@ -53,7 +56,7 @@ export class Cores {
     const boot = Buffer.from(environment.secretBytes(8)).toString('hex');
     const { seal } = environment;
     const membership = new Membership({ id, epoch, boot, description, known, seal, random, nowMs });
-    return new Cores(membership, election);
+    return new Cores(membership, election, () => environment.nowMs());
   }
 
   get state(): ClusterState {
@@ -67,6 +70,13 @@ export class Cores {
   }
   isRemoved(id: string): boolean {
     return Object.hasOwn(this.state.removed, id);
+  }
+  /** A node that has missed its leader for long cannot tell. Its vote may be needed by members that it has never heard of. */
+  mayBeInvited(id: string): boolean {
+    return (
+      this.state.approval.nodes.includes(id) ||
+      this.election.leaderlessForMs(this.#nowMs()) >= strangerTrustMs
+    );
   }
 }
 

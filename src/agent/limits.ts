@@ -122,8 +122,6 @@ export const doctorTimeoutMs = 6000;
 export const tailnetRetryMs = 1000;
 /** Interval at which the agent polls tailscaled for new devices and address changes. A new machine does not have to wait for the next poll, because it dials its peers as soon as it starts. */
 export const tailnetPollMs = 2000;
-/** How long a connection must stay relayed before the agent reports it. If a direct path exists, Tailscale finds it within seconds. */
-export const relayedNoticeMs = 55_000;
 /** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. Entries expire quickly, so that a rejected device can connect soon after an operator tags it. */
 export const whoisCacheMs = 2000;
 /** Maximum number of cached device lookups. The limit prevents a network scan from exhausting memory, but is high enough for the largest supported cluster. */

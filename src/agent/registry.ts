@@ -39,6 +39,10 @@ export const definitions: readonly Definition[] = [
     create: async context => (await import('../controllers/sites/sites.ts')).sitesController(context),
   },
   {
+    name: 'tailnet',
+    create: async context => (await import('../controllers/tailnet/tailnet.ts')).tailnetController(context),
+  },
+  {
     name: 'packages',
     flags: { mpi: 'Put Open MPI on the package list of a cluster that has no list yet.' },
     create: async context =>

@@ -170,6 +170,11 @@ export class Election {
     }
   }
 
+  /** How long this node has been without a leader; 0 while it has one, or belongs to no cluster. */
+  leaderlessForMs(nowMs: number): number {
+    return this.#discovery.leaderlessForMs(nowMs);
+  }
+
   #propose(proposals: readonly Proposal[], nowMs: number): void {
     const { leading } = this.raft;
     const readable = proposals.flatMap(({ request, command, session }) => {

@@ -55,6 +55,8 @@ export interface Context {
   readonly ports: { readonly httpPort: number | undefined; readonly remotePort: number };
   /** The `peers` of node.yaml, as HOST:PORT. */
   readonly peers: readonly string[];
+  /** The path of tailscaled's socket. */
+  readonly tailscaled: string;
   readonly flag: (name: string) => boolean;
   readonly retry: Retry;
   readonly wallMs: () => number;

@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseDocument } from 'yaml';
 import { loadConfig } from '../agent/config.ts';
 import { ticketPrefix } from '../agent/identity/cluster-key.ts';
 import { invitationFrom } from '../agent/identity/invitation.ts';
@@ -52,8 +53,12 @@ export function addInvitation(files: Map<StickFile, string>, text: string): void
       `add --config with a file that contains: { bind: ADDRESS:7443, peers: [ ${peers.join(', ')} ], integrations: { tailscale: { enabled: false } } }`,
     );
   if (!tailnet) return;
+  const settings = parseDocument(files.get('node.yaml') ?? '');
+  // The machine looks for the tag, which no member may have.
+  if (!settings.has('peers')) settings.set('peers', peers);
   if (!files.has('node.yaml') && tailnet.tag !== 'tag:cluster')
-    files.set('node.yaml', `integrations: { tailscale: { tag: "${tailnet.tag}" } }\n`);
+    settings.setIn(['integrations', 'tailscale', 'tag'], tailnet.tag);
+  files.set('node.yaml', String(settings));
   for (const [name, value] of [
     ['TAILSCALE_TAGS', tailnet.tag],
     ['TAILSCALE_LOGIN_SERVER', tailnet.loginServer],

@@ -26,7 +26,7 @@ import { leaveCluster, renameMember } from '../handlers/departures.ts';
 import { sendEvents, watch } from '../handlers/events.ts';
 import { compareCopies, useCopy } from '../handlers/home-copies.ts';
 import { checkDisk, homeUsageOf, moveDisk, repairProject } from '../handlers/homes.ts';
-import { invite } from '../handlers/invite.ts';
+import { invite, tailnetGrants } from '../handlers/invite.ts';
 import { getJob, getLoad, listJobs } from '../handlers/job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from '../handlers/leader.ts';
@@ -124,6 +124,7 @@ export const requests: {
   RotateServiceKey: ['administrator', rotateKey],
   RotateClusterKey: ['administrator', rotateClusterKey],
   CreateTicket: ['administrator', createTicket],
+  GetTailnetGrants: ['viewer', tailnetGrants],
   Invite: ['administrator', invite],
   ChangeApproval: ['administrator', changeApproval],
   ApplyConfig: ['administrator', applyConfig],

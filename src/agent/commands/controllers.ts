@@ -47,6 +47,7 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
     configDir: dirname(values.clusterKey),
     ports: { httpPort: httpPortOf(values), remotePort },
     peers: values.peers,
+    tailscaled: values['integrations.tailscale.socket'],
     flag: name => values[`integrations.${service}.${name}`] === true,
     retry: retryWithBackoff,
     wallMs,

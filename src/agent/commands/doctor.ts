@@ -25,7 +25,6 @@ export async function* findings(config: Config, host: Host = realHost()): AsyncG
               all.map(each => each.address),
             ]),
           ),
-        tag: values['integrations.tailscale.requireTag'] ? values['integrations.tailscale.tag'] : undefined,
         bindIsSet: config.sources.bind !== 'default',
         tailscaled: (await usesTailnet(config, host))
           ? tailscaleLocalApi(values['integrations.tailscale.socket'])

@@ -70,7 +70,7 @@ export function peersFinding(
   const [first] = lost;
   if (first === undefined) return ok('peers', reachable);
   const names = lost.map(({ name }) => name);
-  const fix = `check ${names.slice(0, 3).join(', ')}: each machine must be powered on, "tailscale ping ${first.name}" must succeed, and the tailnet policy must allow tcp:${portOf(first.address)}`;
+  const fix = `check ${names.slice(0, 3).join(', ')}: each machine must be powered on, "tailscale ping ${first.name}" must succeed, and the tailnet policy must allow tcp:${portOf(first.address)} (see "clusterctl invite grants")`;
   return lost.length === others.length
     ? broken('peers', reachable, fix)
     : note('peers', `${reachable}; unreachable: ${names.join(', ')}`, fix);

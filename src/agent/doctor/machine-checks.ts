@@ -16,8 +16,6 @@ export interface MachineInputs {
   readonly interfaces: () => ReadonlyMap<string, readonly string[]>;
   /** Undefined if the agent does not use a tailnet. */
   readonly tailscaled: LocalApi | undefined;
-  /** Tag that members must have; undefined if any device can be a member. */
-  readonly tag: string | undefined;
   readonly bind: string;
   readonly bindIsSet: boolean;
   readonly clusterKeyFile: string;
@@ -74,10 +72,10 @@ const boundIps = ({ interfaces }: MachineInputs): ReadonlySet<string> =>
 
 /** Queries tailscaled once for all checks that need its status. */
 export async function tailnetStage(machine: MachineInputs): Promise<Stage | undefined> {
-  const { tailscaled, tag } = machine;
+  const { tailscaled } = machine;
   if (!tailscaled) return undefined;
   try {
-    return stageOf(await tailscaled.status({ peers: false }), boundIps(machine), tag);
+    return stageOf(await tailscaled.status({ peers: false }), boundIps(machine));
   } catch (error) {
     if (!(error instanceof LocalApiError)) throw error;
     return error.stage;

@@ -96,6 +96,9 @@ export class RemoteAccess {
       throw denied(`tailscaled could not identify ${ip}: ${error.message}`);
     });
     if (!owner) throw denied(`${ip} is not a device in this tailnet`);
+    // A member without the tag has an owner, and more addresses than the one in its record.
+    const sameDevice = agent.records().find(({ facts }) => facts.tailnetDevice === owner.stableId);
+    if (sameDevice) return anonymousUserOn(agent.nameOf(sameDevice.id));
     const grant = grantFor(settingsOf(agent.state.settings[service]), owner);
     const name = owner.login || owner.name;
     const grantee = owner.login || owner.tags[0] || owner.name;

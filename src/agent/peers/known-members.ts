@@ -23,6 +23,8 @@ export interface PeerGate {
    * empty. Call `refusalOf` first.
    */
   mismatchOf(ip: string, device: string): string;
+  /** Says that the device at `ip` lacks the cluster's tag; empty if it has the tag, or needs none. Call `refusalOf` first. */
+  missingTagOf?(ip: string): string;
 }
 
 /** The gate for agents that do not use a tailnet. It accepts every address. */
@@ -36,6 +38,8 @@ export interface MemberDirectory {
   record(id: string): MemberRecord | undefined;
   isAdmitted(id: string): boolean;
   isRemoved(id: string): boolean;
+  /** Whether the node has used a ticket, or this node cannot know. */
+  mayBeInvited(id: string): boolean;
 }
 
 /** Thrown when the tailnet device at an address is not allowed to be a peer. */
@@ -129,6 +133,13 @@ export class KnownMembers {
    */
   mismatchOf(address: string, id: string, hello?: { device?: string; record?: SignedClaim }): string {
     return this.gate.mismatchOf(hostOf(address), this.deviceOf(id, hello));
+  }
+
+  /** The cluster key is enough only on a device with the tag. Any other needs a ticket. Returns the refusal, or an empty string. */
+  refusalOfUninvited(address: string, id: string): string {
+    if (!this.isMember || this.isAdmitted(id) || this.#directory.mayBeInvited(id)) return '';
+    const problem = this.gate.missingTagOf?.(hostOf(address)) ?? '';
+    return problem && `${problem}, and has used no ticket: run "clusterctl invite" on a member`;
   }
 
   #verified(id: string, signed: SignedClaim): (Claim & { readonly signed: SignedClaim }) | undefined {

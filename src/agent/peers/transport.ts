@@ -318,6 +318,11 @@ export class GrpcPeerTransport implements PeerTransport {
       fail(dialledByUs ? 'protocol' : 'removed', 'an operator has removed this node from the cluster');
       return;
     }
+    const uninvited = members.refusalOfUninvited(call.getPeer(), id);
+    if (uninvited !== '') {
+      fail('device', uninvited);
+      return;
+    }
     let greeting: Greeting;
     let mismatch: string;
     try {

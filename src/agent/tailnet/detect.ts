@@ -32,7 +32,7 @@ export async function usesTailnet({ values, sources }: Config, host: Host): Prom
 export async function detectTailnet(
   config: Config,
   host: Host,
-  clocks: Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'>,
+  clocks: Pick<Environment, 'nowMs' | 'setTimer'>,
 ): Promise<TailnetWatcher | undefined> {
   if (!(await usesTailnet(config, host))) return undefined;
   const { values, sources } = config;

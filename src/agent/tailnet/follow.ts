@@ -27,10 +27,7 @@ export function followTailnet(link: TailnetWatcher, agent: Agent, follows: boole
       await move(ip);
     }
   };
-  const levels = { error: 'error', warning: 'warn', notice: 'info' } as const satisfies Record<
-    string,
-    EventLevel
-  >;
+  const levels = { error: 'error', warning: 'warn' } as const satisfies Record<string, EventLevel>;
   link.listen(({ stage, ip, device, peers, warnings }, former) => {
     if (stage && stage.text !== former.stage?.text) {
       const message = stage.fix === '' ? stage.text : `${stage.text}: ${stage.fix}`;

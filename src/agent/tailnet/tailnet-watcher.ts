@@ -8,21 +8,15 @@ import { membersIn, type Status } from '../../integrations/tailscale/schemas.ts'
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { type TailnetWarning, tailnetWarnings } from '../../integrations/tailscale/warnings.ts';
 import { addressOf } from '../address.ts';
-import {
-  relayedNoticeMs,
-  tailnetPollMs,
-  tailnetRetryMs,
-  whoisCacheMs,
-  whoisRememberedMax,
-} from '../limits.ts';
+import { tailnetPollMs, tailnetRetryMs, whoisCacheMs, whoisRememberedMax } from '../limits.ts';
 import type { PeerGate } from '../peers/known-members.ts';
 import type { Environment } from '../runtime/environment.ts';
 
-export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'> {
+export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'setTimer'> {
   readonly api: LocalApi;
   /** Tailscale tag that identifies the cluster's devices, such as `tag:cluster`. */
   readonly tag: string;
-  /** Whether only devices with `tag` may be peers. */
+  /** Whether a device without `tag` needs a ticket. */
   readonly requireTag: boolean;
   readonly port: number;
   readonly boundIps: () => ReadonlySet<string>;
@@ -37,7 +31,7 @@ export interface TailnetState {
   readonly ip: string;
   /** The stable id of this machine's device; empty if there is none. */
   readonly device: string;
-  /** Addresses of the devices that can be members. */
+  /** Addresses of the devices with the tag. Other members are found through the `peers` of node.yaml, and by gossip. */
   readonly peers: readonly string[];
   readonly warnings: readonly TailnetWarning[];
 }
@@ -53,8 +47,6 @@ export class TailnetWatcher implements PeerGate {
   #isClosed = false;
   #state = unknown;
   #listener: TailnetListener = () => {};
-  /** Start of the current period with at least one relayed connection; undefined if no connection is relayed. */
-  #relayedSinceMs: number | undefined;
   #cancelPoll: () => void = () => {};
 
   constructor(options: TailnetWatcherOptions) {
@@ -104,11 +96,17 @@ export class TailnetWatcher implements PeerGate {
       return `tailscaled could not identify ${ip}: ${error.message}`;
     }
     if (!found) return `${ip} is not a device in this tailnet`;
-    const { tag, requireTag } = this.#options;
-    if (requireTag && found.isShared) return `the device ${found.name} at ${ip} belongs to another tailnet`;
-    return requireTag && !found.tags.includes(tag)
-      ? `the device ${found.name} at ${ip} is not tagged ${tag}`
+    return found.isShared && this.#options.requireTag
+      ? `the device ${found.name} at ${ip} belongs to another tailnet`
       : '';
+  }
+
+  missingTagOf(ip: string): string {
+    const { tag, requireTag } = this.#options;
+    const found = this.#whois.get(ip)?.found;
+    return !requireTag || found?.tags.includes(tag)
+      ? ''
+      : `the device ${found?.name ?? ''} at ${ip} is not tagged ${tag}`;
   }
 
   async #refusalOfName(name: string): Promise<string> {
@@ -144,8 +142,8 @@ export class TailnetWatcher implements PeerGate {
   }
 
   async #stateFrom(status: Status): Promise<TailnetState> {
-    const { tag, requireTag, port, boundIps } = this.#options;
-    const stage = stageOf(status, boundIps(), requireTag ? tag : undefined);
+    const { tag, port, boundIps, enrolment } = this.#options;
+    const stage = stageOf(status, boundIps());
     return {
       stage,
       // If the address disappears, keep the previous one, because it may come back.
@@ -154,19 +152,8 @@ export class TailnetWatcher implements PeerGate {
       peers: membersIn(status, tag).flatMap(({ Expired, TailscaleIPs: [address] }) =>
         Expired || address === undefined ? [] : [addressOf(address, port)],
       ),
-      warnings: await this.#warningsFor(status),
+      warnings: tailnetWarnings(status, await enrolment(status.Self?.ID)),
     };
-  }
-
-  async #warningsFor(status: Status): Promise<readonly TailnetWarning[]> {
-    const { tag, nowMs, wallMs } = this.#options;
-    const enrolment = await this.#options.enrolment(status.Self?.ID);
-    const all = tailnetWarnings({ status, tag, nowMs: wallMs(), enrolment });
-    // Tailscale relays every new connection at first, so warn only if a connection stays relayed.
-    const isRelayed = all.some(({ code }) => code === 'relay-only');
-    this.#relayedSinceMs = isRelayed ? (this.#relayedSinceMs ?? nowMs()) : undefined;
-    const isLasting = nowMs() - (this.#relayedSinceMs ?? nowMs()) >= relayedNoticeMs;
-    return all.filter(({ code }) => code !== 'relay-only' || isLasting);
   }
 
   #change(change: Partial<TailnetState>): void {

@@ -8,6 +8,8 @@ import type { CreateTailnetKeyRequest as _clusteros_v1_CreateTailnetKeyRequest, 
 import type { CreateTailnetKeyResponse as _clusteros_v1_CreateTailnetKeyResponse, CreateTailnetKeyResponse__Output as _clusteros_v1_CreateTailnetKeyResponse__Output } from './clusteros/v1/CreateTailnetKeyResponse.ts';
 import type { CreateTicketRequest as _clusteros_v1_CreateTicketRequest, CreateTicketRequest__Output as _clusteros_v1_CreateTicketRequest__Output } from './clusteros/v1/CreateTicketRequest.ts';
 import type { CreateTicketResponse as _clusteros_v1_CreateTicketResponse, CreateTicketResponse__Output as _clusteros_v1_CreateTicketResponse__Output } from './clusteros/v1/CreateTicketResponse.ts';
+import type { GetTailnetGrantsRequest as _clusteros_v1_GetTailnetGrantsRequest, GetTailnetGrantsRequest__Output as _clusteros_v1_GetTailnetGrantsRequest__Output } from './clusteros/v1/GetTailnetGrantsRequest.ts';
+import type { GetTailnetGrantsResponse as _clusteros_v1_GetTailnetGrantsResponse, GetTailnetGrantsResponse__Output as _clusteros_v1_GetTailnetGrantsResponse__Output } from './clusteros/v1/GetTailnetGrantsResponse.ts';
 import type { InviteRequest as _clusteros_v1_InviteRequest, InviteRequest__Output as _clusteros_v1_InviteRequest__Output } from './clusteros/v1/InviteRequest.ts';
 import type { InviteResponse as _clusteros_v1_InviteResponse, InviteResponse__Output as _clusteros_v1_InviteResponse__Output } from './clusteros/v1/InviteResponse.ts';
 import type { KeepTailnetClientRequest as _clusteros_v1_KeepTailnetClientRequest, KeepTailnetClientRequest__Output as _clusteros_v1_KeepTailnetClientRequest__Output } from './clusteros/v1/KeepTailnetClientRequest.ts';
@@ -32,6 +34,8 @@ export interface ProtoGrpcType {
       CreateTailnetKeyResponse: MessageTypeDefinition<_clusteros_v1_CreateTailnetKeyResponse, _clusteros_v1_CreateTailnetKeyResponse__Output>
       CreateTicketRequest: MessageTypeDefinition<_clusteros_v1_CreateTicketRequest, _clusteros_v1_CreateTicketRequest__Output>
       CreateTicketResponse: MessageTypeDefinition<_clusteros_v1_CreateTicketResponse, _clusteros_v1_CreateTicketResponse__Output>
+      GetTailnetGrantsRequest: MessageTypeDefinition<_clusteros_v1_GetTailnetGrantsRequest, _clusteros_v1_GetTailnetGrantsRequest__Output>
+      GetTailnetGrantsResponse: MessageTypeDefinition<_clusteros_v1_GetTailnetGrantsResponse, _clusteros_v1_GetTailnetGrantsResponse__Output>
       InviteRequest: MessageTypeDefinition<_clusteros_v1_InviteRequest, _clusteros_v1_InviteRequest__Output>
       InviteResponse: MessageTypeDefinition<_clusteros_v1_InviteResponse, _clusteros_v1_InviteResponse__Output>
       KeepTailnetClientRequest: MessageTypeDefinition<_clusteros_v1_KeepTailnetClientRequest, _clusteros_v1_KeepTailnetClientRequest__Output>

@@ -4,12 +4,6 @@
 export const localApiTimeoutMs = 5000;
 /** Maximum number of characters of an invalid response to quote in an error message. */
 export const shownAnswerLength = 120;
-/** A notice is shown this many days before the node key expires. */
-export const keyExpiryNoticeDays = 30;
-/** The notice becomes a warning this many days before the node key expires. A week gives the operator time to react. */
-export const keyExpiryWarningDays = 7;
-/** The warning becomes an error this many days before the node key expires. An expired key cuts the node off from the tailnet. */
-export const keyExpiryErrorDays = 1;
 /** Maximum number of peers listed in a single warning. */
 export const peersNamedMax = 5;
 /** Timeout for Tailscale API requests. The value allows for slow connections. */

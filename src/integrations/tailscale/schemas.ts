@@ -70,8 +70,8 @@ export const statusShape = z.object({
 export type Status = z.infer<typeof statusShape>;
 
 /**
- * Returns the devices that are eligible to be cluster members, sorted by stable ID. Other devices, such as phones and laptops, are
- * excluded.
+ * Returns the devices with the cluster's tag, sorted by stable ID. An agent looks for members only among these, and never among phones
+ * and laptops.
  * @param tag the tag that identifies the cluster's devices, such as `tag:cluster`
  */
 export function membersIn({ Peer }: Status, tag: string): readonly Device[] {
@@ -102,5 +102,5 @@ export const whoIsShape = z.object({
 });
 
 /** tailscaled preferences. */
-export const prefsShape = z.object({ ControlURL: text });
+export const prefsShape = z.object({ ControlURL: text, ShieldsUp: flag, RunSSH: flag });
 export type Prefs = z.infer<typeof prefsShape>;

@@ -11,8 +11,6 @@ export interface Stage {
     | 'needs-approval'
     | 'stopped'
     | 'no-address'
-    /** This machine is on the tailnet but lacks the cluster's tag, so the members do not recognise it. */
-    | 'untagged'
     | 'ready';
   /** One-line description of the stage. */
   readonly text: string;
@@ -52,15 +50,8 @@ const stagesBefore: Readonly<
   ],
 };
 
-/**
- * @param bound the addresses in `status` that are assigned to this machine's interfaces
- * @param tag the tag that the machine must have; undefined if it needs none
- */
-export function stageOf(
-  { BackendState, Self, TUN }: Status,
-  bound: ReadonlySet<string>,
-  tag?: string,
-): Stage {
+/** @param bound the addresses in `status` that are assigned to this machine's interfaces */
+export function stageOf({ BackendState, Self, TUN }: Status, bound: ReadonlySet<string>): Stage {
   const stage = (name: Stage['name'], text: string, fix: string): Stage => ({
     name,
     text,
@@ -80,12 +71,6 @@ export function stageOf(
       TUN
         ? 'check "ip address show tailscale0" and "journalctl -u tailscaled -n 30"'
         : 'remove --tun=userspace-networking from the tailscaled flags in /etc/default/tailscaled: this flag prevents programs from listening on the address',
-    );
-  if (tag !== undefined && !Self.Tags.includes(tag))
-    return stage(
-      'untagged',
-      `this machine ${Self.Tags.length > 0 ? `has ${Self.Tags.join(', ')}` : 'has no tag'}: without ${tag}, the other members reject it`,
-      `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth --renew"`,
     );
   const addresses = Self.TailscaleIPs.filter(address => bound.has(address));
   return { name: 'ready', text: `on the tailnet as ${first}`, fix: '', addresses };

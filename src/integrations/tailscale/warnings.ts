@@ -1,39 +1,26 @@
 // Lists current and upcoming tailnet problems on this node, each with its fix. Has no side effects.
 import type { EnrolmentVerdict } from './enrolment.ts';
-import { keyExpiryErrorDays, keyExpiryNoticeDays, keyExpiryWarningDays, peersNamedMax } from './limits.ts';
-import { type Device, membersIn, nameOf, type Status } from './schemas.ts';
+import { peersNamedMax } from './limits.ts';
+import { type Device, nameOf, type Prefs, type Status } from './schemas.ts';
 
-/** `notice`: informational. `warning`: may become an error. `error`: the node is cut off, or soon will be. */
-const severities = ['notice', 'warning', 'error'] as const;
+/** What is wrong, and what to do about it, each in one line. */
+export interface TailnetProblem {
+  readonly why: string;
+  readonly fix: string;
+}
 
 export interface TailnetWarning {
-  readonly code:
-    | 'key-expired'
-    | 'key-expires'
-    | 'untagged'
-    | 'ephemeral'
-    | 'cloned-state'
-    | 'relay-only'
-    | 'tailscaled-health';
-  readonly severity: (typeof severities)[number];
+  readonly code: 'ephemeral' | 'cloned-state' | 'tailscaled-health';
+  /** `warning`: may become an error. `error`: the node is cut off, or soon will be. */
+  readonly severity: 'warning' | 'error';
   /** One-line description of the problem. */
   readonly text: string;
   /** One-line description of the fix. */
   readonly fix: string;
 }
 
-export interface WarningInputs {
-  readonly status: Status;
-  /** Tag that members must have. */
-  readonly tag: string;
-  /** Current time, in milliseconds since the Unix epoch. */
-  readonly nowMs: number;
-  readonly enrolment: EnrolmentVerdict;
-}
-
-/** Returns the current warnings, most severe first. */
-export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs): TailnetWarning[] {
-  const { Self: self, Health } = status;
+/** Returns the warnings for the agent's log, most severe first. */
+export function tailnetWarnings({ Health }: Status, enrolment: EnrolmentVerdict): TailnetWarning[] {
   const warnings: TailnetWarning[] = [];
   if (enrolment === 'cloned')
     warnings.push({
@@ -49,28 +36,6 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       text: "this machine's tailnet node has changed since it signed in: the old node was removed from the tailnet or used an ephemeral key",
       fix: 'sign in with a non-ephemeral key (for example, by configuring an OAuth client in /etc/clusteros/tailscale.env), then remove the old node in the admin console',
     });
-  if (self) warnings.push(...keyWarnings(self, nowMs));
-  if (self && !self.Tags.includes(tag))
-    warnings.push({
-      code: 'untagged',
-      severity: 'error',
-      text: `${nameOf(self)} ${self.Tags.length === 0 ? 'belongs to a user and has no tag' : `has ${self.Tags.join(', ')}`}: without ${tag}, the other members cannot find it`,
-      fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth --renew"`,
-    });
-  // Checking `Relay` is not enough, because it names the device's home DERP region even if no traffic is relayed.
-  const relayed = membersIn(status, tag).filter(
-    each => each.Active && each.Relay !== '' && each.CurAddr === '' && each.PeerRelay === '',
-  );
-  if (relayed.length > 0) {
-    const names = relayed.slice(0, peersNamedMax).map(each => `${nameOf(each)} (${each.Relay})`);
-    const more = relayed.length > peersNamedMax ? ` and ${relayed.length - peersNamedMax} more` : '';
-    warnings.push({
-      code: 'relay-only',
-      severity: 'notice',
-      text: `no direct connection to ${names.join(', ')}${more}: traffic goes through a relay, which is slower`,
-      fix: 'allow UDP port 41641 in both directions on both machines; "tailscale netcheck" and "tailscale ping NAME" show where traffic is blocked',
-    });
-  }
   for (const text of Health)
     warnings.push({
       code: 'tailscaled-health',
@@ -78,31 +43,55 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       text: `tailscaled reports: ${text.replace(/\s+/g, ' ')}`,
       fix: 'check "tailscale status" and "journalctl -u tailscaled -n 50"',
     });
-  return warnings.sort((a, b) => severities.indexOf(b.severity) - severities.indexOf(a.severity));
+  return warnings;
 }
 
-function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
-  const expiresAtMs = Date.parse(self.KeyExpiry);
-  const leftDays = (expiresAtMs - nowMs) / (24 * 3600_000);
+/** Describes a node key that expires, even if that is months away. @param nowMs milliseconds since the Unix epoch */
+export function expiryOf(
+  self: Device | undefined,
+  nowMs: number,
+): (TailnetProblem & { readonly leftDays: number }) | undefined {
+  const expiresAtMs = Date.parse(self?.KeyExpiry ?? '');
+  if (self?.Expired || (expiresAtMs > 0 && expiresAtMs <= nowMs))
+    return {
+      leftDays: 0,
+      why: 'its Tailscale key has expired, so no member can reach it',
+      fix: 'run "tailscale up" at its console; disabling key expiry now will not help',
+    };
   // Go's zero time (year 1) means that the key never expires.
-  const expires = expiresAtMs > 0 && leftDays <= keyExpiryNoticeDays;
-  if (self.Expired || (expires && leftDays <= 0))
-    return [
-      {
-        code: 'key-expired',
-        severity: 'error',
-        text: `the tailnet key for ${nameOf(self)} has expired: no peer can reach this machine through the tailnet`,
-        fix: 'run "tailscale-auth" on this machine, from its console if necessary; disabling key expiry now will not help',
-      },
-    ];
-  if (!expires) return [];
-  return [
-    {
-      code: 'key-expires',
-      severity:
-        leftDays <= keyExpiryErrorDays ? 'error' : leftDays <= keyExpiryWarningDays ? 'warning' : 'notice',
-      text: `the tailnet key for ${nameOf(self)} expires on ${self.KeyExpiry.slice(0, 10)}`,
-      fix: 'give the node a tag with "tailscale-auth --renew" (keys of tagged nodes do not expire), or disable key expiry in the admin console before that date',
-    },
-  ];
+  if (!self || !(expiresAtMs > 0)) return undefined;
+  return {
+    leftDays: (expiresAtMs - nowMs) / (24 * 3600_000),
+    why: `its Tailscale key expires on ${self.KeyExpiry.slice(0, 10)}, and it then drops out of the cluster`,
+    fix: `choose "Disable key expiry" for ${nameOf(self)} in Tailscale's admin console`,
+  };
 }
+
+/** `Relay` alone is not enough, because it names the device's home DERP region even if no traffic is relayed. */
+export const isRelayed = ({ Active, Relay, CurAddr, PeerRelay }: Device): boolean =>
+  Active && Relay !== '' && CurAddr === '' && PeerRelay === '';
+
+export function relayProblem(names: readonly string[]): TailnetProblem {
+  const more = names.length > peersNamedMax ? ` and ${names.length - peersNamedMax} more` : '';
+  return {
+    why: `it reaches ${names.slice(0, peersNamedMax).join(', ')}${more} only through a relay, which is slow`,
+    fix: 'open UDP port 41641, and run "tailscale netcheck"',
+  };
+}
+
+export const shieldsProblem = ({ ShieldsUp }: Prefs): TailnetProblem | undefined =>
+  ShieldsUp
+    ? {
+        why: "Tailscale's shields are up, so no member can connect to it",
+        fix: 'run "tailscale set --shields-up=false"',
+      }
+    : undefined;
+
+/** tailscaled answers on port 22 of the tailnet address itself, so sshd never sees these connections. */
+export const sshProblem = ({ RunSSH }: Prefs): TailnetProblem | undefined =>
+  RunSSH
+    ? {
+        why: "Tailscale SSH is on. Over the tailnet, its rules then decide who logs in here, also from a job, and the users' SSH keys and workspaces do not work",
+        fix: 'run "tailscale set --ssh=false", or give the users access in the "ssh" rules of the tailnet',
+      }
+    : undefined;

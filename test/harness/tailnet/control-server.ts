@@ -103,6 +103,11 @@ export abstract class Headscale {
     await this.ask(['nodes', 'expire', '--identifier', id]);
   }
 
+  /** Lets the key of a node expire at this time. */
+  async setExpiry(id: string, at: Date): Promise<void> {
+    await this.ask(['nodes', 'expire', '--identifier', id, '--expiry', at.toISOString()]);
+  }
+
   protected async ask(args: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await this.run(args);
     if (exitCode !== 0) throw new Error(`headscale ${args.join(' ')}: ${stdout}${stderr}\n${this.logTail()}`);
@@ -143,6 +148,13 @@ export class ControlServer extends Headscale {
       logFile: '/var/log/headscale.log',
     });
     await this.untilReady();
+  }
+
+  /** Replaces the access rules. */
+  async setPolicy(rules: object): Promise<void> {
+    this.host.writeFile(policyFile, JSON.stringify({ tagOwners: controlPolicy.tagOwners, ...rules }));
+    await this.ask(['policy', 'check', '--file', policyFile]);
+    this.child?.kill('SIGHUP');
   }
 
   protected override run(args: readonly string[]): Promise<RunResult> {

@@ -89,7 +89,6 @@ async function findingsOf(machine: Machine): Promise<readonly Finding[]> {
     clusterKeyFile: keyFile,
     wallMs: () => wallMs,
     interfaces: () => new Map(Object.entries(interfaces)),
-    tag: 'tag:cluster',
     bindIsSet: bind !== undefined,
     tailscaled: tailscaleLocalApi(tailscaled.socket),
     bind: bind ?? '127.0.0.1:7443',
@@ -130,13 +129,6 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
       tailscaled.state = 'NeedsLogin';
     },
     /^dns: cannot resolve controlplane\.tailscale\.com.*: check "resolvectl status"/,
-  ],
-  [
-    'signed in without the required tag',
-    ({ tailscaled }) => {
-      if (tailscaled.self) tailscaled.self.Tags = [];
-    },
-    /^login: this machine has no tag: without tag:cluster, the other members reject it: set TAILSCALE_TAGS=tag:cluster/,
   ],
   [
     'a configured address that this machine does not have',

@@ -21,7 +21,12 @@ export function keysFrom(text: string, isTicket = false, state: Partial<ClusterS
 
 /** The members that the node `identity` knows; default: none. */
 export function membersOf(identity: Identity, directory: Partial<MemberDirectory> = {}, gate?: PeerGate) {
-  const nobody = { record: () => undefined, isAdmitted: () => false, isRemoved: () => false };
+  const nobody = {
+    record: () => undefined,
+    isAdmitted: () => false,
+    isRemoved: () => false,
+    mayBeInvited: () => false,
+  };
   return new KnownMembers(identity.id, { ...nobody, ...directory }, recordSignerOf(identity), gate);
 }
 

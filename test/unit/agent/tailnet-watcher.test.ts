@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { type TailnetListener, TailnetWatcher } from '../../../src/agent/tailnet/tailnet-watcher.ts';
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
 import { device, FakeTailscaled } from '../integrations/tailscale/fake-tailscaled.ts';
+import { identityOf, membersOf } from './loopback.ts';
 
 const tag = 'tag:cluster';
 
@@ -22,7 +23,6 @@ async function linked(t: TestContext, { requireTag = true } = {}) {
     boundIps: () => bound,
     enrolment: async () => 'unknown',
     nowMs: () => nowMs,
-    wallMs: () => Date.now(),
     setTimer: (_delayMs, run) => {
       timer.resolve(run);
       return () => {};
@@ -86,14 +86,12 @@ test('the address is reported only after it appears on a network interface', asy
   await until('address 100.64.0.1');
 });
 
-test('the address of a machine without the required tag is reported only after it has the tag', async t => {
-  const { fake, start, reported, until } = await linked(t);
+test('a machine without the tag gets its address, and still finds the peers with the tag', async t => {
+  const { fake, start, until } = await linked(t);
   fake.self = device('atlas', 1);
   start();
-  await until('stage untagged');
-  assert.ok(!reported.includes('address 100.64.0.1'));
-  fake.self = device('atlas', 1, { Tags: [tag] });
   await until('address 100.64.0.1');
+  await until('peers 100.64.0.2:7443');
 });
 
 test('if tailscaled stops while the watcher waits for an address, this is reported only once', async t => {
@@ -127,29 +125,30 @@ test('a new address of this machine is reported', async t => {
   await until('device n77CNTRL');
 });
 
-test('a relayed connection is reported only if it persists', async t => {
-  const { fake, start, reported, poll, until, pass } = await linked(t);
-  const relayed = device('borea', 2, { Tags: [tag], Active: true });
-  fake.peers = [relayed];
-  start();
-  await until('stage ready');
-  pass(30_000);
-  await poll(10);
-  assert.ok(!reported.join().includes('relay-only'));
-  pass(30_000);
-  await until('warnings relay-only');
-});
-
-test('only addresses of devices with the tag are accepted', async t => {
+test('a device without the tag may be a member only with a ticket, or as a member that is known', async t => {
   const { link } = await linked(t);
-  assert.equal(await link.refusalOf('100.64.0.2'), '');
-  assert.match(await link.refusalOf('100.64.0.9'), /phone.* is not tagged tag:cluster/);
+  for (const ip of ['100.64.0.2', '100.64.0.9']) assert.equal(await link.refusalOf(ip), '');
   assert.match(await link.refusalOf('100.64.0.50'), /not a device in this tailnet/);
+  const own = identityOf('atlas');
+  const directory = {
+    isAdmitted: (id: string) => [own.id, 'old'].includes(id),
+    mayBeInvited: (id: string) => id === 'invited',
+  };
+  const members = membersOf(own, directory, link);
+  assert.match(
+    members.refusalOfUninvited('100.64.0.9:1', 'thief'),
+    /phone.* is not tagged tag:cluster, and has used no ticket/,
+  );
+  for (const id of ['old', 'invited']) assert.equal(members.refusalOfUninvited('100.64.0.9:1', id), '');
+  assert.equal(members.refusalOfUninvited('100.64.0.2:1', 'stick'), '');
+  const joining = membersOf(own, {}, link);
+  assert.equal(joining.refusalOfUninvited('100.64.0.9:1', 'founder'), '');
 });
 
 test('if no tag is required, every device in the tailnet is accepted, but no other address', async t => {
   const { link } = await linked(t, { requireTag: false });
   assert.equal(await link.refusalOf('100.64.0.9'), '');
+  assert.equal(link.missingTagOf('100.64.0.9'), '');
   assert.match(await link.refusalOf('100.64.0.50'), /not a device in this tailnet/);
 });
 

@@ -37,7 +37,7 @@ export class FakeTailscaled {
   hasTun = true;
   /** If set, the HTTP status and body of every answer. `silent` means that there is no answer. */
   broken: { readonly status: number; readonly body: string } | 'silent' | undefined;
-  readonly prefs = { ControlURL: 'https://controlplane.tailscale.com' };
+  readonly prefs = { ControlURL: 'https://controlplane.tailscale.com', ShieldsUp: false, RunSSH: false };
   /** Runs when `tailscale` is called with these arguments. `key` is the content of the file that --auth-key names. */
   onCommand: (args: readonly string[], key: string | undefined) => UpAnswer = () => ({
     exitCode: 0,

@@ -13,7 +13,12 @@ import {
   type Status,
   statusShape,
 } from '../../../../src/integrations/tailscale/schemas.ts';
-import { tailnetWarnings, type WarningInputs } from '../../../../src/integrations/tailscale/warnings.ts';
+import {
+  expiryOf,
+  isRelayed,
+  relayProblem,
+  tailnetWarnings,
+} from '../../../../src/integrations/tailscale/warnings.ts';
 import { MemoryHost } from '../memory-host.ts';
 import { device, type FakeDevice } from './fake-tailscaled.ts';
 
@@ -30,8 +35,7 @@ const tailnet = (self: FakeDevice | null, peers: FakeDevice[] = [], more: object
     ...more,
   });
 
-const warn = (status: Status, more: Partial<WarningInputs> = {}) =>
-  tailnetWarnings({ status, tag: 'tag:cluster', nowMs, enrolment: 'same', ...more });
+const warn = (status: Status) => tailnetWarnings(status, 'same');
 
 test('phones, nodes with other tags and devices shared into the tailnet are not members', () => {
   const status = tailnet(device('atlas', 1, ours), [
@@ -61,52 +65,30 @@ test('a machine that is not signed in has no device in the tailnet', () => {
   assert.deepEqual([status.Self, status.Peer, warn(status)], [undefined, [], []]);
 });
 
-test("a healthy tagged node has no warnings, also if the expiry of its key is Go's zero time", () => {
-  assert.deepEqual(warn(tailnet(device('atlas', 1, ours), [device('borea', 2, ours)])), []);
-  const zero = device('atlas', 1, { ...ours, KeyExpiry: '0001-01-01T00:00:00Z' });
-  assert.deepEqual(warn(tailnet(zero)), []);
+const expiry = (fields: Partial<FakeDevice>) => expiryOf(tailnet(device('atlas', 1, fields)).Self, nowMs);
+
+test("a key without an expiry, or with Go's zero time, is no problem", () => {
+  assert.deepEqual([expiry({}), expiry({ KeyExpiry: '0001-01-01T00:00:00Z' })], [undefined, undefined]);
 });
 
-for (const [days, severity] of [
-  [31, undefined],
-  [29.9, 'notice'],
-  [7, 'warning'],
-  [1, 'error'],
-  [0.1, 'error'],
-] as const)
-  test(`a key that expires in ${days} days causes ${severity === undefined ? 'no warning' : `a warning of severity ${severity}`}`, () => {
-    const [warning] = warn(tailnet(device('atlas', 1, { ...ours, KeyExpiry: inDays(days) })));
-    assert.equal(warning?.severity, severity);
-    if (warning === undefined) return;
-    assert.equal(warning.code, 'key-expires');
-    assert.match(warning.text, new RegExp(inDays(days).slice(0, 10)));
-  });
-
-test('an expired key is an error with a different hint, because disabling key expiry no longer helps', () => {
-  for (const fields of [{ KeyExpiry: inDays(-1) }, { KeyExpiry: inDays(3), Expired: true }]) {
-    const [warning] = warn(tailnet(device('atlas', 1, { ...ours, ...fields })));
-    assert.deepEqual([warning?.code, warning?.severity], ['key-expired', 'error']);
-    assert.match(warning?.fix ?? '', /tailscale-auth/);
-  }
+test('a key that expires is named with its date, however far away', () => {
+  assert.equal(expiry({ KeyExpiry: inDays(180) })?.leftDays, 180);
+  assert.match(expiry({ KeyExpiry: inDays(3) })?.why ?? '', /expires on 2026-11-30/);
 });
 
-test('a node without the tag is an error, because the members cannot find it', () => {
-  const [none] = warn(tailnet(device('atlas', 1)));
-  assert.equal(none?.code, 'untagged');
-  assert.match(none?.text ?? '', /belongs to a user and has no tag/);
-  const [other] = warn(tailnet(device('atlas', 1, { Tags: ['tag:printer'] })));
-  assert.match(other?.text ?? '', /has tag:printer: without tag:cluster/);
+test('an expired key has another hint, because disabling key expiry no longer helps', () => {
+  for (const fields of [{ KeyExpiry: inDays(-1) }, { KeyExpiry: inDays(3), Expired: true }])
+    assert.match(expiry(fields)?.fix ?? '', /tailscale up/);
 });
 
-test('a notice names the peers that can be reached only through a relay, up to a limit', () => {
-  const peers = Array.from({ length: 7 }, (_, i) => device(`p${i}`, i + 2, { ...ours, Active: true }));
-  const direct = device('direct', 0, { ...ours, Active: true, CurAddr: '192.0.2.1:41641' });
-  const byPeer = device('by-peer', 0, { ...ours, Active: true, PeerRelay: '192.0.2.9:7777:1' });
-  const idle = device('idle', 0, ours);
-  assert.deepEqual(warn(tailnet(device('atlas', 1, ours), [direct, byPeer, idle])), []);
-  const [warning] = warn(tailnet(device('atlas', 1, ours), peers));
-  assert.deepEqual([warning?.code, warning?.severity], ['relay-only', 'notice']);
-  assert.match(warning?.text ?? '', /p0 \(fra\), .*p4 \(fra\) and 2 more/);
+test('only an active peer without a direct path or a peer relay is relayed, and few are named', () => {
+  const active = (fields: Partial<FakeDevice>) => device('p', 2, { Active: true, ...fields });
+  const peers = [{}, { CurAddr: '192.0.2.1:41641' }, { PeerRelay: '192.0.2.9:7777:1' }, { Active: false }];
+  assert.deepEqual(
+    peers.flatMap(each => tailnet(null, [active(each)]).Peer.map(isRelayed)),
+    [true, false, false, false],
+  );
+  assert.match(relayProblem([...'abcdefg']).why, /a, b, c, d, e and 2 more/);
 });
 
 test('problems that tailscaled reports are passed on', () => {
@@ -116,15 +98,10 @@ test('problems that tailscaled reports are passed on', () => {
 });
 
 test('a copied or renewed tailnet identity is reported before less severe problems', () => {
-  const of = tailnet(device('atlas', 1, { ...ours, KeyExpiry: inDays(20) }));
-  assert.deepEqual(
-    warn(of, { enrolment: 'cloned' }).map(({ code }) => code),
-    ['cloned-state', 'key-expires'],
-  );
-  assert.deepEqual(
-    warn(of, { enrolment: 'renewed' }).map(({ code }) => code),
-    ['ephemeral', 'key-expires'],
-  );
+  const of = tailnet(device('atlas', 1, ours), [], { Health: ['no DNS'] });
+  const codes = (verdict: 'cloned' | 'renewed') => tailnetWarnings(of, verdict).map(({ code }) => code);
+  assert.deepEqual(codes('cloned'), ['cloned-state', 'tailscaled-health']);
+  assert.deepEqual(codes('renewed'), ['ephemeral', 'tailscaled-health']);
 });
 
 test('a machine is identified by its firmware or device tree, and placeholders are ignored', async () => {

@@ -8,6 +8,8 @@ import type { CreateTailnetKeyRequest as _clusteros_v1_CreateTailnetKeyRequest, 
 import type { CreateTailnetKeyResponse as _clusteros_v1_CreateTailnetKeyResponse, CreateTailnetKeyResponse__Output as _clusteros_v1_CreateTailnetKeyResponse__Output } from '../../clusteros/v1/CreateTailnetKeyResponse.ts';
 import type { CreateTicketRequest as _clusteros_v1_CreateTicketRequest, CreateTicketRequest__Output as _clusteros_v1_CreateTicketRequest__Output } from '../../clusteros/v1/CreateTicketRequest.ts';
 import type { CreateTicketResponse as _clusteros_v1_CreateTicketResponse, CreateTicketResponse__Output as _clusteros_v1_CreateTicketResponse__Output } from '../../clusteros/v1/CreateTicketResponse.ts';
+import type { GetTailnetGrantsRequest as _clusteros_v1_GetTailnetGrantsRequest, GetTailnetGrantsRequest__Output as _clusteros_v1_GetTailnetGrantsRequest__Output } from '../../clusteros/v1/GetTailnetGrantsRequest.ts';
+import type { GetTailnetGrantsResponse as _clusteros_v1_GetTailnetGrantsResponse, GetTailnetGrantsResponse__Output as _clusteros_v1_GetTailnetGrantsResponse__Output } from '../../clusteros/v1/GetTailnetGrantsResponse.ts';
 import type { InviteRequest as _clusteros_v1_InviteRequest, InviteRequest__Output as _clusteros_v1_InviteRequest__Output } from '../../clusteros/v1/InviteRequest.ts';
 import type { InviteResponse as _clusteros_v1_InviteResponse, InviteResponse__Output as _clusteros_v1_InviteResponse__Output } from '../../clusteros/v1/InviteResponse.ts';
 import type { KeepTailnetClientRequest as _clusteros_v1_KeepTailnetClientRequest, KeepTailnetClientRequest__Output as _clusteros_v1_KeepTailnetClientRequest__Output } from '../../clusteros/v1/KeepTailnetClientRequest.ts';
@@ -43,6 +45,15 @@ export interface AccessServiceClient extends grpc.Client {
   createTicket(argument: _clusteros_v1_CreateTicketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CreateTicketResponse__Output>): grpc.ClientUnaryCall;
   createTicket(argument: _clusteros_v1_CreateTicketRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CreateTicketResponse__Output>): grpc.ClientUnaryCall;
   createTicket(argument: _clusteros_v1_CreateTicketRequest, callback: grpc.requestCallback<_clusteros_v1_CreateTicketResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  GetTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  GetTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  GetTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  getTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  getTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  getTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
+  getTailnetGrants(argument: _clusteros_v1_GetTailnetGrantsRequest, callback: grpc.requestCallback<_clusteros_v1_GetTailnetGrantsResponse__Output>): grpc.ClientUnaryCall;
   
   Invite(argument: _clusteros_v1_InviteRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_InviteResponse__Output>): grpc.ClientUnaryCall;
   Invite(argument: _clusteros_v1_InviteRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_InviteResponse__Output>): grpc.ClientUnaryCall;
@@ -89,6 +100,8 @@ export interface AccessServiceHandlers extends grpc.UntypedServiceImplementation
   
   CreateTicket: grpc.handleUnaryCall<_clusteros_v1_CreateTicketRequest__Output, _clusteros_v1_CreateTicketResponse>;
   
+  GetTailnetGrants: grpc.handleUnaryCall<_clusteros_v1_GetTailnetGrantsRequest__Output, _clusteros_v1_GetTailnetGrantsResponse>;
+  
   Invite: grpc.handleUnaryCall<_clusteros_v1_InviteRequest__Output, _clusteros_v1_InviteResponse>;
   
   KeepTailnetClient: grpc.handleUnaryCall<_clusteros_v1_KeepTailnetClientRequest__Output, _clusteros_v1_KeepTailnetClientResponse>;
@@ -103,6 +116,7 @@ export interface AccessServiceDefinition extends grpc.ServiceDefinition {
   ChangeApproval: MethodDefinition<_clusteros_v1_ChangeApprovalRequest, _clusteros_v1_ChangeApprovalResponse, _clusteros_v1_ChangeApprovalRequest__Output, _clusteros_v1_ChangeApprovalResponse__Output>
   CreateTailnetKey: MethodDefinition<_clusteros_v1_CreateTailnetKeyRequest, _clusteros_v1_CreateTailnetKeyResponse, _clusteros_v1_CreateTailnetKeyRequest__Output, _clusteros_v1_CreateTailnetKeyResponse__Output>
   CreateTicket: MethodDefinition<_clusteros_v1_CreateTicketRequest, _clusteros_v1_CreateTicketResponse, _clusteros_v1_CreateTicketRequest__Output, _clusteros_v1_CreateTicketResponse__Output>
+  GetTailnetGrants: MethodDefinition<_clusteros_v1_GetTailnetGrantsRequest, _clusteros_v1_GetTailnetGrantsResponse, _clusteros_v1_GetTailnetGrantsRequest__Output, _clusteros_v1_GetTailnetGrantsResponse__Output>
   Invite: MethodDefinition<_clusteros_v1_InviteRequest, _clusteros_v1_InviteResponse, _clusteros_v1_InviteRequest__Output, _clusteros_v1_InviteResponse__Output>
   KeepTailnetClient: MethodDefinition<_clusteros_v1_KeepTailnetClientRequest, _clusteros_v1_KeepTailnetClientResponse, _clusteros_v1_KeepTailnetClientRequest__Output, _clusteros_v1_KeepTailnetClientResponse__Output>
   RotateClusterKey: MethodDefinition<_clusteros_v1_RotateClusterKeyRequest, _clusteros_v1_KeyRotation, _clusteros_v1_RotateClusterKeyRequest__Output, _clusteros_v1_KeyRotation__Output>
