@@ -13,22 +13,28 @@ export function numbersIn(list: string): number[] {
 
 const numbersAt = async (host: Host, path: string) => numbersIn(await textOrEmpty(host, `${folder}/${path}`));
 
-export const threadsPerCore = async (host: Host) =>
-  (await numbersAt(host, 'cpu0/topology/thread_siblings_list')).length;
-
-/** The kernel's numbers of all processors, in the order of SLURM's numbers: by socket, cache, core and thread (slurm.conf(5), CpuSpecList). */
-export async function processorsInOrder(host: Host): Promise<readonly number[]> {
-  const levels = [
-    'topology/package_cpus_list',
-    'cache/index3/shared_cpu_list',
-    'topology/thread_siblings_list',
-  ];
-  const ranked: { cpu: number; rank: number }[] = [];
+/** The kernel's numbers of the processors of each physical core, in the order of SLURM's numbers: by socket, cache and core (slurm.conf(5), CpuSpecList). */
+async function physicalCores(host: Host): Promise<readonly (readonly number[])[]> {
+  const cores = new Map<number, number[]>();
   for (const cpu of await numbersAt(host, 'online')) {
-    let rank = 0;
-    for (const level of levels)
-      rank = 10_000 * rank + ((await numbersAt(host, `cpu${cpu}/${level}`))[0] ?? 0);
-    ranked.push({ cpu, rank });
+    const firstIn = async (list: string) => (await numbersAt(host, `cpu${cpu}/${list}`))[0];
+    const socket = (await firstIn('topology/package_cpus_list')) ?? 0;
+    const core = (await firstIn('topology/thread_siblings_list')) ?? cpu;
+    // Intel's low-power cores have no third cache, and come last.
+    const cache = (await firstIn('cache/index3/shared_cpu_list')) ?? core;
+    cores.getOrInsert(10_000 * (10_000 * socket + cache) + core, []).push(cpu);
   }
-  return ranked.toSorted((a, b) => a.rank - b.rank).map(({ cpu }) => cpu);
+  return [...cores].toSorted(([a], [b]) => a - b).map(([, threads]) => threads);
+}
+
+/**
+ * The processors that SLURM can give out, in its order. It needs the same number of threads on every core. Intel's efficient cores have
+ * only one, so SLURM leaves out the second thread of the fast cores there (slurmd, xcpuinfo.c). `spareThreads` counts those.
+ */
+export async function processorsOf(host: Host) {
+  const cores = await physicalCores(host);
+  const all = cores.flat().length;
+  const threadsPerCore = Math.floor(all / (cores.length || 1));
+  const inOrder = cores.flatMap(threads => threads.slice(0, threadsPerCore));
+  return { inOrder, threadsPerCore, spareThreads: all - inOrder.length };
 }

@@ -39,8 +39,10 @@ export const factsShape = z
     machineId: safeText,
     /** The interface of the default route. */
     link: z.enum(['wired', 'wireless']).optional().catch(undefined),
-    /** Logical processors, as `nproc` counts them. */
+    /** Logical processors, as `nproc` counts them, without the `spareThreads`. */
     cores: count,
+    /** Threads that SLURM cannot use, because only some of the cores have them. */
+    spareThreads: count,
     threadsPerCore: count,
     memoryMib: count,
     gpuCount: count,

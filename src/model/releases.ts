@@ -1,5 +1,5 @@
 // The releases that can be members, and everything that differs between them. Pure.
-// AppArmor and snapd need to be told about homes outside /home on every release that has them (controllers/health/sandboxes.ts).
+// AppArmor needs to be told about homes outside /home on every release that has it (controllers/health/sandboxes.ts).
 // The rows for Ubuntu come from its package lists, and have never run (docs/concepts.md, "What is tested").
 
 export interface Release {

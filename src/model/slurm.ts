@@ -70,6 +70,12 @@ const partition = z.strictObject({
 });
 const accounting = z.strictObject({
   enabled: z.boolean().default(false).describe('Whether to record jobs for `sacct`.'),
+  pending: z
+    .boolean()
+    .optional()
+    .describe(
+      'If true, the accounting is turned on as soon as a member can run it. A member with MySQL cannot.',
+    ),
   keepMonths: z
     .int()
     .min(1)
@@ -188,7 +194,11 @@ function textsOf({
     ['jobs of an unreachable machine', `: kept for ${counted(keepJobsMinutes, 'minute')}`],
     [
       'accounting',
-      accounts.enabled ? `: records kept for ${counted(accounts.keepMonths, 'month')}` : ': off',
+      accounts.enabled
+        ? `: records kept for ${counted(accounts.keepMonths, 'month')}`
+        : accounts.pending
+          ? ': as soon as a member can run it'
+          : ': off',
     ],
     ...extra.map(line => [`${line} in slurm.conf`, ''] as const),
   ]);
@@ -203,6 +213,9 @@ function partitionText({ tags, maxTime, options, default: isDefault }: Partition
     ...(further ?? []),
   ].join(', ');
 }
+
+export const wantsAccounting = ({ accounting }: SlurmSettings): boolean =>
+  accounting.enabled || accounting.pending === true;
 
 /** The member that has the accounting database; undefined if the accounting is off. */
 export function accountingMemberIn({ settings, assignments, nodes }: ClusterView): ViewNode | undefined {

@@ -14,6 +14,7 @@ export function placeOf({ tags }: Tagged): string {
 
 /** The values of the tag `kind`. */
 export const kinds = ['server', 'workstation', 'laptop'] as const;
+export type Kind = (typeof kinds)[number];
 
 export const isLaptop = ({ tags }: Tagged): boolean => tags.kind === 'laptop';
 

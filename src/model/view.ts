@@ -120,10 +120,12 @@ export type Decision =
   | { readonly kind: 'secret'; readonly name: string; readonly bytes: number }
   /** Encrypts and stores the given string, such as a certificate hash. */
   | { readonly kind: 'keep'; readonly name: string; readonly text: string }
-  /** Changes a service's settings, but only if the service is still using the defaults. */
+  /** Changes a service's settings, but only if they are still those that the decision was made from. */
   | {
       readonly kind: 'configure';
       readonly service: string;
+      /** The version of the settings to replace. Default: there are none yet. */
+      readonly from?: number;
       readonly settings: Readonly<Record<string, unknown>>;
     }
   /** Sets or lifts one owner's reason for a node to accept no new work. */

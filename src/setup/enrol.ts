@@ -15,20 +15,23 @@ import { peerPort } from '../agent/limits.ts';
 import { BootError } from '../boot/exit.ts';
 import { nodeSettingsFile } from '../boot/tailnet/node-settings.ts';
 import { defaultSettingsFile, settingsFrom } from '../boot/tailnet/settings.ts';
+import { batteryStates } from '../host/batteries.ts';
 import { textOf, textOrEmpty } from '../host/file-text.ts';
 import { entriesOf } from '../host/getent.ts';
 import { realHost } from '../host/host.ts';
 import { keepOriginal } from '../host/originals.ts';
 import { isInUse, joinPlanIn, placesOf, savePlan } from '../host/renumber.ts';
-import { agentUnit, systemctl } from '../host/systemd.ts';
+import { agentUnit, hasDesktop, systemctl } from '../host/systemd.ts';
 import { tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
 import { consentFile, hasUfw, keepUfw, rulesFor } from '../integrations/ufw/ufw.ts';
 import { isPerson, type Renumbering, renumberingText } from '../model/accounts.ts';
 import type { Place } from '../model/file-plan.ts';
+import type { Kind } from '../model/tags.ts';
 import { type Finding, findingsOf, renumberingFor } from './checks.ts';
 import { addressTowards, describeCluster, inviteFix } from './contact.ts';
 import { inspect } from './inspect.ts';
 import { planSoftware, type SoftwarePlan, type SoftwareWish } from './software.ts';
+import { policyFix, relayFindings, snapFindings, tailnetFindings } from './tailnet.ts';
 
 export interface Wish {
   /** The text of an invitation; undefined for a new cluster. */
@@ -147,6 +150,13 @@ export class Enrolment {
     return { findings, software, renumbering, disruptions };
   }
 
+  /** What a machine with a desktop probably is; undefined without a desktop, or if node.yaml says it already. */
+  async likelyKind(): Promise<Kind | undefined> {
+    const { kind, tags } = this.#config.values;
+    if (kind !== 'auto' || tags.kind !== undefined || !(await hasDesktop(host))) return undefined;
+    return (await batteryStates(host)).length > 0 ? 'laptop' : 'workstation';
+  }
+
   /** Counts the files of each account that gets another ID. @throws Error */
   async filesOf({ renumbering }: Plan): Promise<ReadonlyMap<string, readonly Place[]>> {
     const counted = new Map<string, readonly Place[]>();
@@ -167,29 +177,32 @@ export class Enrolment {
         why: 'this machine already has a cluster key',
         fix: `to use it, run "systemctl start node-agent"; ${startOver}`,
       });
-    const tags = await this.#tailnetTags();
     const { tag } = this.#tailnet ?? {};
-    // Signing in would change the settings of somebody's own Tailscale.
-    if (tag !== undefined && (await this.#tailnetStatus())?.BackendState === 'Stopped')
-      found.push({ why: 'Tailscale is switched off on this machine', fix: 'run "tailscale up"' });
-    if (tag !== undefined)
+    const own = tag === undefined ? undefined : await this.#tailscale();
+    const isOnTailnet = own?.status.BackendState === 'Running';
+    if (own) found.push(...tailnetFindings(own.status, own.prefs, Date.now()));
+    if (tag !== undefined) {
+      found.push(...(await snapFindings(host)));
       settingsFrom(this.#signInText(this.#wish.env.TAILSCALE_AUTHKEY), 'the environment');
-    if (tag !== undefined && tags?.includes(tag) === false)
-      found.push({
-        why: `this machine is on a tailnet, but does not have ${tag}`,
-        fix: "add the tag to the machine in Tailscale's admin console",
-      });
+    }
     if (tag === undefined && (await this.#address()) === undefined)
       found.push({
         why: 'cannot tell which address the cluster should use',
         fix: `set --address to one of: ${host.addresses().join(', ')}`,
       });
     const answer =
-      invitation && (tag === undefined || tags?.includes(tag))
+      invitation && (tag === undefined || isOnTailnet)
         ? await describeCluster(invitation, dataDir)
         : undefined;
     const fresh = answer && 'id' in answer ? answer : undefined;
-    if (answer && 'why' in answer) found.push(answer);
+    const { peers = [] } = invitation ?? {};
+    if (answer && 'why' in answer)
+      found.push(
+        own && answer.isSilent
+          ? { ...answer, fix: `${answer.fix}. ${policyFix(own.status, peers)}` }
+          : answer,
+      );
+    if (fresh && own) found.push(...(await relayFindings(host, peers[0] ?? '')));
     if (invitation && !answer && Date.now() > invitation.untilMs)
       found.push({ why: "the ticket has expired, or this machine's clock is ahead", fix: inviteFix });
     return { found, cluster: fresh ?? invitation?.cluster, isFresh: fresh !== undefined };
@@ -197,7 +210,7 @@ export class Enrolment {
 
   /** Signs in to the tailnet, if that is needed. Resolves with true if it was, because more checks are then possible. @throws BootError */
   async signIn(): Promise<boolean> {
-    if (!this.#tailnet || (await this.#tailnetTags())) return false;
+    if (!this.#tailnet || (await this.#tailscale())?.status.BackendState === 'Running') return false;
     const { tag, loginServer } = this.#tailnet;
     const { say, env } = this.#wish;
     say('Signing in to the tailnet.');
@@ -214,15 +227,18 @@ export class Enrolment {
       });
       onTerminal('tailscale-auth', `--settings=${folder.path}/tailscale.env`);
     } else if (hasOwnKey) onTerminal('tailscale-auth');
-    else
+    else {
+      say(`The tailnet's access controls must define the tag: "tagOwners": {"${tag}": ["autogroup:admin"]}`);
       onTerminal(
         'tailscale',
         'up',
-        '--accept-dns=false',
+        // MagicDNS can disturb pods (integrations/tailscale/up.ts), but the person at a desktop expects its names.
+        `--accept-dns=${await hasDesktop(host)}`,
         '--timeout=30m',
         `--advertise-tags=${tag}`,
         ...(loginServer ? [`--login-server=${loginServer}`] : []),
       );
+    }
     for (let attempt = 1; this.#invitation && attempt < contactAttemptsMax; attempt++) {
       if (!('isSilent' in (await describeCluster(this.#invitation, this.#config.values.dataDir)))) break;
       say('Waiting for a member to answer.');
@@ -232,20 +248,25 @@ export class Enrolment {
   }
 
   /** Writes the settings and the key, and starts the agent. Resolves with the people who must log out before it can join. */
-  async start({ software: { extras }, renumbering }: Plan): Promise<readonly string[]> {
+  async start(
+    { software: { extras, awaitsAccounting }, renumbering }: Plan,
+    kind?: Kind,
+  ): Promise<readonly string[]> {
     const { say, name, clusterName, fairShare } = this.#wish;
     const [invitation, tailnet, { values }] = [this.#invitation, this.#tailnet, this.#config];
     const settings = {
       name,
       clusterName,
+      kind,
       bind: tailnet ? undefined : `${await this.#address()}:${peerPort}`,
-      peers: tailnet ? undefined : invitation?.peers,
+      // Members without the tag cannot be found on the tailnet.
+      peers: invitation?.peers,
       'integrations.tailscale.enabled': tailnet ? values['integrations.tailscale.enabled'] || 'auto' : false,
       'integrations.tailscale.tag': tailnet?.tag,
       ...(!invitation && {
         'integrations.home.replicated': extras.storage === 'replicated',
-        'integrations.slurm.accounting': extras.hasAccounting,
-        'integrations.slurm.fifo': extras.hasAccounting && !fairShare,
+        'integrations.slurm.accounting': extras.hasAccounting || awaitsAccounting,
+        'integrations.slurm.fifo': (extras.hasAccounting || awaitsAccounting) && !fairShare,
         'integrations.packages.mpi': extras.hasMpi,
       }),
     };
@@ -255,6 +276,7 @@ export class Enrolment {
     const document = parseDocument(await textOrEmpty(host, nodeSettingsFile));
     for (const [key, value] of changed) document.setIn(document.has(key) ? [key] : key.split('.'), value);
     if (changed.length > 0) await replaceFile(nodeSettingsFile, String(document), 0o644);
+    if (tailnet) await this.#keepOwner(tailnet.tag);
     // On the image, these units have been waiting since the boot, with the old settings.
     await systemctl(host, 'stop', agentUnit, 'wait-for-tailscale', 'tailscale-auth');
     await savePlan(host, joinPlanIn(dirname(values.clusterKey)), renumbering);
@@ -277,6 +299,12 @@ export class Enrolment {
       renumbering.map(async each => ((await isInUse(host, each)) ? each.name : [])),
     );
     return busy.flat();
+  }
+
+  /** At each boot, tailscale-auth would refuse a machine that lacks the tags in its settings. */
+  async #keepOwner(tag: string): Promise<void> {
+    if ((await this.#tailscale())?.status.Self?.Tags.includes(tag) !== false) return;
+    await replaceFile(defaultSettingsFile, this.#signInText('', ''), 0o600);
   }
 
   /** The agent adds the members, but one of them must be able to connect to it first. */
@@ -313,20 +341,16 @@ export class Enrolment {
   }
 
   /** Undefined if tailscaled is not running, or not installed yet. */
-  #tailnetStatus() {
-    return tailscaleLocalApi(this.#config.values['integrations.tailscale.socket'])
-      .status()
-      .catch(() => undefined);
+  #tailscale() {
+    const api = tailscaleLocalApi(this.#config.values['integrations.tailscale.socket']);
+    return Promise.all([api.status(), api.prefs()]).then(
+      ([status, prefs]) => ({ status, prefs }),
+      () => undefined,
+    );
   }
 
-  /** The tags of this device; undefined if it is not on a tailnet. */
-  async #tailnetTags(): Promise<readonly string[] | undefined> {
-    const status = await this.#tailnetStatus();
-    return status?.BackendState === 'Running' ? status.Self?.Tags : undefined;
-  }
-
-  #signInText(authKey = ''): string {
-    const { tag = '', loginServer = '' } = this.#tailnet ?? {};
+  #signInText(authKey = '', tag = this.#tailnet?.tag ?? ''): string {
+    const { loginServer = '' } = this.#tailnet ?? {};
     return `TAILSCALE_AUTHKEY=${authKey}\nTAILSCALE_TAGS=${tag}\nTAILSCALE_LOGIN_SERVER=${loginServer}\n`;
   }
 

@@ -2,12 +2,12 @@
 
 import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
-import { z } from 'zod';
 import { loadConfig } from '../agent/config.ts';
 import { exitCode } from '../agent/start-error.ts';
 import { BootError } from '../boot/exit.ts';
 import { nodeSettingsFile } from '../boot/tailnet/node-settings.ts';
-import { textOf, textOrEmpty } from '../host/file-text.ts';
+import { readRecord, recordFileIn } from '../host/account-record.ts';
+import { textOrEmpty } from '../host/file-text.ts';
 import { realHost } from '../host/host.ts';
 import { commandTimeoutMs } from '../host/limits.ts';
 import { restoreOriginal } from '../host/originals.ts';
@@ -35,10 +35,7 @@ export async function isOut(): Promise<boolean> {
 /** The account of the cluster from whose session this command runs, if any. Leaving deletes it, and kills all its processes. */
 export async function doomedOperator(): Promise<string | undefined> {
   const { values } = await loadConfig({ file: undefined, environment: {}, flags: [] });
-  const record = await textOf(host, `${dirname(values.clusterKey)}/accounts.json`);
-  const { users } = z
-    .object({ users: z.record(z.string(), z.int()).default({}) })
-    .parse(JSON.parse(record ?? '{}'));
+  const { users } = await readRecord(host, recordFileIn(dirname(values.clusterKey)));
   // The login UID stays the same through sudo and su (audit_setloginuid(3)), but only PAM sets it.
   const uids = [await textOrEmpty(host, '/proc/self/loginuid')];
   for (let pid = String(process.ppid); Number(pid) > 1; ) {

@@ -1,7 +1,7 @@
 // Chooses the packages that a machine needs to be a complete member. Changes nothing.
 import type { Host } from '../host/host.ts';
 import { systemOf } from '../host/os-release.ts';
-import { ask, installedOn, simulate } from '../integrations/apt/apt.ts';
+import { ask, hasMysql, installedOn, simulate } from '../integrations/apt/apt.ts';
 import { machineObstacle, systemDiskObstacle } from '../integrations/drbd/requirements.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
 import { storagePackages } from '../model/home.ts';
@@ -33,6 +33,8 @@ export interface SoftwarePlan {
   readonly slurm: string;
   /** Those of the wish that the machine can have. */
   readonly extras: Extras;
+  /** Whether the accounting is wanted, but only another member can run it. */
+  readonly awaitsAccounting: boolean;
   readonly findings: readonly Finding[];
 }
 
@@ -59,13 +61,15 @@ async function hasTimeDaemon(host: Host): Promise<boolean> {
   return /^installed .*time-daemon/m.test(lines);
 }
 
+class Conflict extends Error {}
+
 /** Resolves with the packages that apt would remove for `names`. @throws Error if it cannot install them, or would remove more than SLURM */
 async function removalsFor(host: Host, names: readonly string[]): Promise<readonly string[]> {
   if (names.length === 0) return [];
   const changes = await simulate(host, 'install', '--no-install-recommends', '--fix-broken', ...names);
   const removed = changes.filter(({ to }) => to === '').map(({ name }) => name);
   const other = removed.find(name => !names.includes(ownSlurm) || !/slurm|^(sackd|sview)$/.test(name));
-  if (other) throw new Error(`apt would remove ${other}`);
+  if (other) throw new Conflict(`apt would remove ${other}`);
   return removed;
 }
 
@@ -90,6 +94,21 @@ async function storageFindings(host: Host, usesTailnet: boolean): Promise<readon
         'use a network that only the members are on',
       );
 }
+
+const mysqlFinding = (isNew: boolean): Finding => ({
+  why: `this machine has MySQL, and the accounting needs MariaDB, which would replace it. MySQL stays`,
+  fix: isNew
+    ? 'add a machine without MySQL. The SLURM controller then moves there, and the accounting starts'
+    : 'none is needed: the SLURM controller runs on another member',
+  isWarning: true,
+});
+
+/** See github.com/NVIDIA/nvidia-container-toolkit, issue 48. */
+const dockerGpuFinding: Finding = {
+  why: 'running containers of "docker --gpus" can lose their cards when systemd reloads, which the setup and the agent make it do',
+  fix: 'let them finish first, or start them with "--device nvidia.com/gpu=all"',
+  isWarning: true,
+};
 
 /** @throws ServiceError if apt or dpkg is broken */
 export async function planSoftware(host: Host, wish: SoftwareWish): Promise<SoftwarePlan> {
@@ -124,7 +143,11 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
     } catch (error) {
       const cause = installer === 'nobody' ? 'not installed' : `cannot install (${messageOf(error)})`;
       const why = `${cause}: ${names.join(', ')}${loss ? `, so ${loss}` : ''}`;
-      findings.push({ why, fix: `run "apt-get install ${names.join(' ')}"`, isWarning: loss !== undefined });
+      const fix =
+        error instanceof Conflict
+          ? `if you still need that package, ${loss ? 'do nothing' : 'use another machine'}; otherwise, remove it first`
+          : `run "apt-get install --no-remove ${names.join(' ')}"`;
+      findings.push({ why, fix, isWarning: loss !== undefined });
       return false;
     }
   };
@@ -134,12 +157,17 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
   if (isNew && hasHomes && storage === 'replicated')
     findings.push(...(await storageFindings(host, usesTailnet)));
   const forAccounting = isNew ? without('accounting') : 'this machine cannot be the SLURM controller';
-  const hasAccounting = wish.hasAccounting && (await add(missing(accountingPackages), forAccounting));
+  const awaitsAccounting = wish.hasAccounting && hasMysql(installed);
+  if (awaitsAccounting) findings.push(mysqlFinding(isNew));
+  const hasAccounting =
+    wish.hasAccounting && !awaitsAccounting && (await add(missing(accountingPackages), forAccounting));
   const hasMpi =
     wish.hasMpi &&
     (await add(missing(mpiPackages), isNew ? without('MPI') : 'the agent will try to install MPI'));
   if (installer === 'script' && !(await host.which('apptainer')))
     await add(['clusteros-apptainer'], 'this machine cannot run containers');
+  if ((await host.which('dockerd')) && (await host.which('nvidia-container-runtime')))
+    findings.push(dockerGpuFinding);
   // Its apt source is added later.
   if (usesTailnet && !(await host.which('tailscaled'))) {
     const fix = 'install it (tailscale.com/download), or create the cluster with --no-tailscale';
@@ -147,5 +175,5 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
     else packages.push('tailscale');
   }
   const extras = { storage: hasHomes ? storage : 'none', hasAccounting, hasMpi };
-  return { packages, removals, slurm: slurm.slurm, extras, findings };
+  return { packages, removals, slurm: slurm.slurm, extras, awaitsAccounting, findings };
 }

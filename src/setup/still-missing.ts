@@ -1,6 +1,7 @@
 // Lists what a new cluster lacks before people can rely on it. Pure.
 import type { ClusterConfig } from '../model/config.ts';
 import { accountingPackages, mpiPackages } from '../model/releases.ts';
+import { wantsAccounting } from '../model/slurm.ts';
 
 export function stillMissing(
   config: ClusterConfig,
@@ -15,7 +16,9 @@ export function stillMissing(
     home.storage === 'none' && 'shared homes: see "Share the home folders" in files.md',
     backup.repository === '' && 'a backup: clusterctl backup set REPOSITORY',
     notify.format === 'off' && 'notifications: clusterctl cluster notify set',
-    !slurm.accounting.enabled &&
+    slurm.accounting.pending === true &&
+      'accounting and fair share, which start on the first member without MySQL',
+    !wantsAccounting(slurm) &&
       `accounting and fair share, which need ${accountingPackages.join(', ')}: see slurm.md`,
     !packages.some(({ name }) => mpiPackages.includes(name)) &&
       `MPI: clusterctl package add ${mpiPackages.join(' ')}`,

@@ -298,7 +298,7 @@ export class ServiceReconciler {
       case 'configure':
         return {
           kind: 'configure',
-          from: { [decision.service]: 0 },
+          from: { [decision.service]: decision.from ?? 0 },
           sections: { [decision.service]: decision.settings },
         };
       case 'drain':

@@ -6,15 +6,16 @@ import { AdminError } from '../../api/admin-client.ts';
 import { activeReports } from '../../api/health.ts';
 import { spanText } from '../../api/text.ts';
 import type { Place } from '../../model/file-plan.ts';
+import { type Kind, kinds } from '../../model/tags.ts';
 import type { Finding } from '../../setup/checks.ts';
 import type { Enrolment, Plan, Wish } from '../../setup/enrol.ts';
-import { CliError, exitCode, withSetupErrors } from '../exit.ts';
+import { CliError, exitCode, usageError, withSetupErrors } from '../exit.ts';
 import { placesToReown, planLines } from '../file-plan.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { configOf } from '../settings.ts';
-import { agrees, confirm, hint, note, type Shell, willText } from '../shell.ts';
+import { agrees, confirm, hint, note, plain, type Shell, willText } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 import { addApproval } from './approval.ts';
 import { addStick } from './stick.ts';
@@ -28,6 +29,7 @@ environment. For headscale, also set TAILSCALE_LOGIN_SERVER on the first machine
 type Flags = Omit<Wish, 'ticket' | 'env' | 'say' | 'installer'> & {
   readonly dryRun: boolean;
   readonly yes: boolean;
+  readonly kind?: Kind;
   /**
    * install.sh calls the command before it installs the packages, and again afterwards. The first call notes in this file what the user has
    * agreed to, and the second one asks only about what is new by then.
@@ -43,6 +45,12 @@ export function addSetup(program: Verb): void {
       .withoutCluster()
       .option('--name <NAME>', 'name of this member (default: the host name)')
       .option('--address <IP>', "without Tailscale: this machine's address (default: chosen by its routes)")
+      .addOption(
+        new Option(
+          '--kind <KIND>',
+          'whether somebody sits at this machine (default: ask if it has a desktop)',
+        ).choices(kinds),
+      )
       .option('--dry-run', 'run the checks and print the missing packages, without changing anything', false)
       .option('--yes', 'agree to the changes to this machine without asking', false)
       .addOption(new Option('--prepare <FILE>').hideHelp())
@@ -71,6 +79,19 @@ export function addSetup(program: Verb): void {
     .run((session, { ttl, ticket }) => (ticket ? printTicket : invite)(session, ttl));
   addStick(inviting);
   addApproval(inviting);
+  inviting
+    .verb(
+      'grants',
+      'Print the grants that the cluster needs in a restricted Tailscale policy.',
+      detailFormats,
+    )
+    .run(printGrants);
+}
+
+async function printGrants(session: Session): Promise<void> {
+  const reply = await session.client.getTailnetGrants();
+  await print(session, reply, `"grants": [\n  ${reply.grants.join(',\n  ')}\n]\n`);
+  note(session.shell, 'Add the address of each further machine without the tag, before it joins.');
 }
 
 async function invite(session: Session, ttl: string): Promise<void> {
@@ -116,28 +137,50 @@ async function confirmNew(
   if (more.length > 0) await confirm(shell, willText(more), 'yes', yes);
 }
 
-/** Shows the plan, and asks for consent. Resolves with false if the command ends here. @throws CliError */
+const kindsText = `This machine has a desktop. What is it?
+  workstation  Somebody works here. It takes jobs after 15 minutes without use. While a job runs, the desktop has
+               a quarter of the memory and the share of logins; otherwise, it has the whole machine.
+  laptop       The same, but it may sleep or leave, and takes no jobs on battery.
+  server       Nobody works here. Logins get only a tenth of the memory.`;
+
+/** Without a terminal, takes the answer that cannot harm the machine's owner. @throws CliError */
+async function chooseKind(shell: Shell, likely: Kind | undefined, { yes, dryRun }: Flags) {
+  if (!likely) return undefined;
+  if (yes || dryRun || !shell.ask) {
+    note(shell, `This machine has a desktop, so it will be a ${likely}. --kind chooses otherwise.`);
+    return likely;
+  }
+  const answer = (await shell.ask(`${kindsText}\nType one of them [${likely}]: `)).trim() || likely;
+  const kind = kinds.find(each => each.startsWith(answer.toLowerCase()));
+  if (kind) return kind;
+  throw usageError(`invalid answer "${plain(answer)}"; nothing was changed`, `type ${kinds.join(', ')}`);
+}
+
+/** Shows the plan, and asks for consent. Resolves with undefined if the command ends here. @throws CliError */
 async function agree(
   shell: Shell,
   { findings, software, disruptions }: Plan,
+  likelyKind: Kind | undefined,
   flags: Flags,
-): Promise<boolean> {
+): Promise<{ readonly kind: Kind | undefined } | undefined> {
   const { dryRun, prepare, prepared, yes } = flags;
   report(
     shell,
     findings.filter(({ isWarning }) => !(prepared && isWarning)),
     'nothing was changed',
   );
-  const agreed = prepared ? (await readFile(prepared, 'utf8')).split('\n') : [];
+  const [agreedKind, ...agreed] = prepared ? (await readFile(prepared, 'utf8')).split('\n') : [];
+  const kind =
+    flags.kind ?? kinds.find(each => each === agreedKind) ?? (await chooseKind(shell, likelyKind, flags));
   if (dryRun) for (const each of disruptions) note(shell, willText([each]));
   else await confirmNew(shell, disruptions, agreed, yes);
-  if (prepare) await writeFile(prepare, disruptions.join('\n'));
+  if (prepare) await writeFile(prepare, [kind ?? '', ...disruptions].join('\n'));
   const names = [...software.packages, ...software.removals.map(name => `${name}-`)];
   if (prepare && dryRun) note(shell, `This will install ${software.packages.join(', ')}.`);
   else if (prepare || dryRun)
     shell.stdout.write(names.map(name => `${name}${prepare ? ' ' : '\n'}`).join(''));
   if (prepare || dryRun) note(shell, 'All checks passed.');
-  return !prepare && !dryRun;
+  return prepare || dryRun ? undefined : { kind };
 }
 
 async function withChosenPlaces(
@@ -176,13 +219,14 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
         if (!shown.has(line) && shown.add(line)) say(line);
   };
   if (plan.findings.every(({ isWarning }) => isWarning)) await showFiles();
-  if (!(await agree(shell, plan, flags))) return;
+  const agreement = await agree(shell, plan, await enrolment.likelyKind(), flags);
+  if (!agreement) return;
   if (await enrolment.signIn()) {
-    const { disruptions: agreed } = plan;
+    const { disruptions: agreed, findings: known } = plan;
     plan = await enrolment.plan();
     report(
       shell,
-      plan.findings.filter(({ isWarning }) => !isWarning),
+      plan.findings.filter(({ why, isWarning }) => !isWarning || !known.some(each => each.why === why)),
       'it is on the tailnet, but not in the cluster',
     );
     await showFiles();
@@ -191,7 +235,7 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
   const renumbering = flags.yes
     ? plan.renumbering
     : await withChosenPlaces(shell, plan, await enrolment.filesOf(plan));
-  const busy = await enrolment.start({ ...plan, renumbering });
+  const busy = await enrolment.start({ ...plan, renumbering }, agreement.kind);
   if (busy.length > 0)
     throw new CliError(
       exitCode.unhealthy,

@@ -64,6 +64,9 @@ class FirewallRole implements RoleGroup {
     this.#agentPorts = ports;
   }
 
+  watch = async (host: Host) => String(await containerBridges(host));
+  /** Somebody may flush the table at any time. */
+  restMs = () => 10_000;
   follows = ({ status }: ServiceReport) => Boolean(status?.addresses?.length);
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
@@ -130,10 +133,17 @@ class FirewallRole implements RoleGroup {
       daemonIds: [0, Number(this.#slurmId ?? 0)],
       userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
       hasKubernetes: canRun(own, 'k3s'),
+      containerBridges: await containerBridges(host),
       ...(view.storage.volume && isIpv4(own.ip) && { storage: storagePolicy(view) }),
     };
   }
 }
+
+/** Docker names a bridge after its network's ID. A wildcard would also trust a bridge to the LAN, such as br-lan. */
+const containerBridges = async (host: Host) =>
+  (await host.listFolder('/sys/class/net'))
+    .filter(name => /^(br-[0-9a-f]{12}|docker_gwbridge|(cni-)?podman\d+)$/.test(name))
+    .toSorted();
 
 function storagePolicy(view: ClusterView): StoragePolicy {
   const members = view.nodes.filter(({ ip }) => isIpv4(ip));

@@ -1,4 +1,4 @@
-// Tells AppArmor and snapd about the cluster's folders. They keep confined programs out of every place that they do not know.
+// Tells AppArmor about the cluster's folders, because it keeps confined programs out of every place that it does not know.
 import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
@@ -31,31 +31,26 @@ async function keepAppArmor(host: Host, isMember: boolean): Promise<void> {
 const hasSnaps = async (host: Host) =>
   (await host.which('snap')) !== undefined && (await isActive(host, 'snapd.socket'));
 
-/** The setting as it was last seen or made on each host. */
-const knowsHomes = new WeakMap<Host, boolean>();
+/** The hosts on which snapd was seen not to have the shared homes. */
+const checked = new WeakSet<Host>();
 
-/** See snapcraft.io/docs/home-outside-home. snapd accepts only a folder that exists. */
-async function keepSnaps(host: Host, isMember: boolean): Promise<void> {
-  if (knowsHomes.get(host) === isMember || !(await hasSnaps(host))) return;
-  if (
-    isMember &&
-    (await host.run('test', ['-d', homesFolder], { timeoutMs: commandTimeoutMs })).exitCode !== 0
-  )
-    return;
+/** With the shared homes in `homedirs`, no snap starts while they are away (snapd, mount-support.c). On Ubuntu, that includes Firefox. */
+async function freeSnaps(host: Host): Promise<void> {
+  if (checked.has(host) || !(await hasSnaps(host))) return;
   // This fails while the setting has no value.
   const { stdout } = await host.run('snap', ['get', 'system', 'homedirs'], { timeoutMs: commandTimeoutMs });
   const present = stdout.trim().split(',').filter(Boolean);
-  const wanted = [...present.filter(each => each !== homesFolder), ...(isMember ? [homesFolder] : [])];
-  if (present.includes(homesFolder) !== isMember)
+  const others = present.filter(each => each !== homesFolder);
+  if (others.length < present.length)
     await runUnconfined(host, [
       'snap',
-      ...(wanted.length > 0 ? ['set', 'system', `homedirs=${wanted}`] : ['unset', 'system', 'homedirs']),
+      ...(others.length > 0 ? ['set', 'system', `homedirs=${others}`] : ['unset', 'system', 'homedirs']),
     ]);
-  knowsHomes.set(host, isMember);
+  checked.add(host);
 }
 
 /** Without `isMember`, undoes the settings. @throws ServiceError */
 export async function keepSandboxes(host: Host, isMember: boolean): Promise<void> {
   await keepAppArmor(host, isMember);
-  await keepSnaps(host, isMember);
+  await freeSnaps(host);
 }

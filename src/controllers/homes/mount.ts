@@ -21,6 +21,7 @@ import {
 } from '../../model/home.ts';
 import { canStandbyServe, isServed, memberAt, whyNoCopy } from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
+import { hasOwner } from '../../model/tags.ts';
 import type { Mountable } from '../../model/tasks.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
@@ -142,7 +143,7 @@ export function missingServer(view: ClusterView): Error {
   return failure(`${problem}: start it${why}. If it is lost, ${rescue}`);
 }
 
-/** Only the agent knows who serves the replicated storage, so that one is not mounted at boot. */
+/** Only the agent knows who serves the replicated storage, so that one is not mounted at boot. With nofail, logins do not wait for another. */
 function unitFor(mountable: Mountable): string {
   const { what, type, options } = mountable;
   return `${confMark}
@@ -155,7 +156,7 @@ ${isPath(what) ? `AssertPathExists=${what}/${sharedMark}\n` : ''}
 What=${what}
 Where=${sharedFolder}
 Type=${type}
-Options=${[...options, '_netdev', 'nosuid', 'nodev'].join(',')}
+Options=${[...options, '_netdev', 'nofail', 'nosuid', 'nodev'].join(',')}
 TimeoutSec=${mountTimeoutMs / 1000}
 ${mountable === replicatedExport ? '' : '\n[Install]\nWantedBy=remote-fs.target\n'}`;
 }
@@ -205,7 +206,8 @@ export async function mount(
   if (former !== text || !(await isLoaded(host))) await systemctl(host, 'enable', homeUnit);
   if (!isUp) await startMount(host, view, memory);
   else if (storage === 'replicated') await probeServer(host, view, memory);
-  if (!isPath(storage)) await releaseAtShutdown(host, view.self.name, [minorOf(0), minorOf(1)]);
+  const isAttended = view.nodes.some(each => each.id === view.self.id && hasOwner(each));
+  if (!isPath(storage)) await releaseAtShutdown(host, view.self.name, [minorOf(0), minorOf(1)], isAttended);
 }
 
 /** A client would keep asking a server with an older kernel for what only the previous one could do, and give programs I/O errors. */

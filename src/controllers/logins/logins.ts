@@ -1,10 +1,12 @@
 // The logins controller: limits for logins, scratch space, and machines that somebody sits at.
 
+import { readRecord, recordFileIn } from '../../host/account-record.ts';
 import { textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { releaseScratch, scratchOf } from '../../host/scratch.ts';
 import { hasSystemd } from '../../host/systemd.ts';
+import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
 import { hasOwner } from '../../model/tags.ts';
@@ -13,7 +15,7 @@ import { type ClusterView, type Decision, isOnLoopback, type ViewNode } from '..
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
-import { whyOccupied } from './owner.ts';
+import { whyFull, whyOccupied } from './owner.ts';
 import { keepProfile, neededBytesOn, ScratchFolders } from './scratch.ts';
 import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
@@ -40,7 +42,8 @@ export function loginsController({
   view: currentView,
   trustedMs,
   dataDir,
-}: Pick<Context, 'view' | 'trustedMs' | 'dataDir'>) {
+  configDir,
+}: Pick<Context, 'view' | 'trustedMs' | 'dataDir' | 'configDir'>) {
   const scratch = new ScratchFolders(dataDir);
   /** Set when an operator resumes the member. Lasts until the owner has left. */
   let isOverruled = false;
@@ -49,7 +52,7 @@ export function loginsController({
     async pass(host, view) {
       const own = managedNode(view);
       if (!own || !hasOwner(own)) return [];
-      const detail = await whyOccupied(host, own, view.wallMs);
+      const detail = (await whyOccupied(host, own, view.wallMs)) || (await whyFull(host, view, own));
       isOverruled &&= detail !== '';
       return [
         {
@@ -75,16 +78,21 @@ export function loginsController({
     async resume() {
       isOverruled = true;
     },
-    roleGroups: [machineGroup(currentView, scratch), owner, cleaningGroup(trustedMs, scratch)],
+    roleGroups: [machineGroup(currentView, scratch, configDir), owner, cleaningGroup(trustedMs, scratch)],
   } satisfies Controller;
 }
 
-function machineGroup(currentView: Context['view'], scratch: ScratchFolders): RoleGroup {
+function machineGroup(currentView: Context['view'], scratch: ScratchFolders, configDir: string): RoleGroup {
+  const guestsOn = async (host: Host) =>
+    Object.values((await readRecord(host, recordFileIn(configDir))).users);
   return {
     name: 'machine',
     restMs: () => 120_000,
-    watch: async host =>
-      `${JSON.stringify(managedNode(await currentView())?.tags)}${await textOf(host, '/etc/passwd')}${await scratch.watch(host)}`,
+    async watch(host) {
+      const own = managedNode(await currentView());
+      const isShared = own && hasOwner(own) && (await hasConfinedJobs(host));
+      return `${JSON.stringify(own?.tags)}${isShared}${await textOf(host, '/etc/passwd')}${await scratch.watch(host)}`;
+    },
     async pass(host, view) {
       const own = managedNode(view);
       if (!own) return [];
@@ -95,7 +103,11 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders): Ro
         !own.reports.some(each => each.service === 'users' && each.state === 'failing');
       const steps = [
         { problem: 'scratch space', warns: true, run: () => scratch.keep(host, present, view.wallMs) },
-        { problem: 'logins are not limited', warns: true, run: () => keepLimits(host, view, own) },
+        {
+          problem: 'logins are not limited',
+          warns: true,
+          run: async () => keepLimits(host, view, own, await guestsOn(host)),
+        },
         { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
       ] as const;
       const report = await maintain(steps, host, view, readyReport(service, 'machine'));

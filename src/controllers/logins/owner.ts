@@ -1,23 +1,15 @@
 // Finds out whether a workstation or a laptop is free for new jobs.
 
+import { batteryStates } from '../../host/batteries.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { sysfsText } from '../../integrations/gpu/pci.ts';
+import { sharesOf } from '../../model/division.ts';
 import { hasOwner, isLaptop } from '../../model/tags.ts';
-import type { ViewNode } from '../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
+import { crowdedShare, usedMib } from './slices.ts';
 
 /** As in HTCondor's policy for desktops. */
 const idleMs = 15 * 60_000;
-
-async function isOnBattery(host: Host): Promise<boolean> {
-  const folder = '/sys/class/power_supply';
-  for (const name of await host.listFolder(folder)) {
-    const read = (file: string) => sysfsText(host, `${folder}/${name}/${file}`);
-    // A wireless mouse has a battery too.
-    if ((await read('status')) === 'Discharging' && (await read('scope')) !== 'Device') return true;
-  }
-  return false;
-}
 
 async function isOwnerActive(host: Host, nowMs: number): Promise<boolean> {
   const loginctl = (...args: readonly string[]) =>
@@ -40,6 +32,13 @@ async function isOwnerActive(host: Host, nowMs: number): Promise<boolean> {
 
 /** Returns why the machine takes no new jobs now; empty if it does. */
 export async function whyOccupied(host: Host, own: Pick<ViewNode, 'tags'>, nowMs: number): Promise<string> {
-  if (isLaptop(own) && (await isOnBattery(host))) return 'it runs on battery';
+  if (isLaptop(own) && (await batteryStates(host)).includes('Discharging')) return 'it runs on battery';
   return hasOwner(own) && (await isOwnerActive(host, nowMs)) ? 'its owner is using it' : '';
+}
+
+/** Says that a job would not find its memory, because a program that the owner has left running uses it; empty otherwise. */
+export async function whyFull(host: Host, view: ClusterView, own: ViewNode): Promise<string> {
+  const shares = sharesOf(view, own);
+  const mib = shares ? shares.logins.memoryMib + shares.desktop.memoryMib : Number.POSITIVE_INFINITY;
+  return (await usedMib(host)) < crowdedShare * mib ? '' : `its desktop and its logins need the memory`;
 }

@@ -4,17 +4,21 @@ import { confMark, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { hasDesktop, keepUnits, systemctl } from '../../host/systemd.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
-import { sharesOf } from '../../model/division.ts';
+import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
+import { type Shares, sharesOf } from '../../model/division.ts';
 import { hasOwner } from '../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 
 const rootUnit = 'clusteros-root-login.service';
-const dropIn = (slice: string) => `/etc/systemd/system/${slice}.slice.d/40-clusteros.conf`;
+const unitFolder = '/etc/systemd/system';
+/** Has the limit of a workstation's logins while jobs run. */
+const jobsMark = '/run/clusteros-logins-limit';
+const dropIn = (slice: string) => `${unitFolder}/${slice}.slice.d/40-clusteros.conf`;
 const files = {
   all: dropIn('user'),
   each: dropIn('user-'),
   root: dropIn('user-0'),
-  rootUnit: `/etc/systemd/system/${rootUnit}`,
+  rootUnit: `${unitFolder}/${rootUnit}`,
 };
 
 /** Root's logins are in user.slice too, so the slice gets this much more while root is logged in. */
@@ -37,15 +41,58 @@ ExecStart=systemctl set-property --runtime user.slice MemoryMax=${mib + rootMib}
 ExecStop=systemctl set-property --runtime user.slice MemoryMax=${mib}M
 `;
 
-export async function removeLimits(host: Host): Promise<void> {
+/** Logins that use this much of their share on a workstation get no limit, and the machine gets no new jobs. */
+export const crowdedShare = 0.9;
+
+const limitLogins = (host: Host, limit: string) =>
+  systemctl(host, 'set-property', '--runtime', 'user.slice', `MemoryMax=${limit}`);
+
+async function removeServerLimits(host: Host): Promise<void> {
   if ((await textOf(host, files.rootUnit)) === undefined) return;
   await systemctl(host, 'stop', rootUnit);
-  await systemctl(host, 'set-property', '--runtime', 'user.slice', 'MemoryMax=infinity');
+  await limitLogins(host, 'infinity');
   await keepUnits(host, Object.fromEntries(Object.values(files).map(path => [path, undefined])));
 }
 
+/** Limits each of these accounts, and no other. */
+async function limitGuests(host: Host, uids: readonly number[], mib: number): Promise<void> {
+  const former = (await host.listFolder(unitFolder)).flatMap(
+    name => /^(user-[1-9]\d*)\.slice\.d$/.exec(name)?.[1] ?? [],
+  );
+  await keepUnits(
+    host,
+    Object.fromEntries([
+      ...former.map(slice => [dropIn(slice), undefined]),
+      ...uids.map(uid => [dropIn(`user-${uid}`), `${confMark}\n[Slice]\nMemoryMax=${mib}M\n`]),
+    ]),
+  );
+}
+
+/** Limits all logins until the next boot; without `mib`, lifts that limit. Never sets one that would end a running program. */
+async function limitForJobs(host: Host, mib?: number): Promise<void> {
+  const present = await textOf(host, jobsMark);
+  if (mib === undefined) {
+    if (present !== undefined) await limitLogins(host, 'infinity');
+    await host.removeFile(jobsMark);
+  } else if (present !== String(mib) && (await usedMib(host)) < crowdedShare * mib) {
+    await host.writeFile(jobsMark, '', { mode: 0o600, isVolatile: true });
+    await limitLogins(host, `${mib}M`);
+    await host.writeFile(jobsMark, String(mib), { mode: 0o600, isVolatile: true });
+  }
+}
+
+async function removeOwnerLimits(host: Host): Promise<void> {
+  await limitForJobs(host);
+  await limitGuests(host, [], 0);
+}
+
+export async function removeLimits(host: Host): Promise<void> {
+  await removeServerLimits(host);
+  await removeOwnerLimits(host);
+}
+
 /** Memory of all logins that the kernel cannot reclaim, in MiB. */
-async function usedMib(host: Host, kinds = /^(?:anon|shmem) (\d+)/gm): Promise<number> {
+export async function usedMib(host: Host, kinds = /^(?:anon|shmem) (\d+)/gm): Promise<number> {
   const lines = (await textOrEmpty(host, '/sys/fs/cgroup/user.slice/memory.stat')).matchAll(kinds);
   return [...lines].reduce((sum, [, bytes]) => sum + Number(bytes), 0) / 2 ** 20;
 }
@@ -60,33 +107,55 @@ export async function checkRoom(host: Host): Promise<void> {
 const presentLimitMib = async (host: Host) =>
   Number(/^MemoryMax=(\d+)/m.exec(await textOrEmpty(host, files.all))?.[1] ?? Number.POSITIVE_INFINITY);
 
-/** @throws Error with the reason why logins are not limited, and the fix */
-export async function keepLimits(host: Host, view: ClusterView, own: ViewNode): Promise<void> {
-  const shares = sharesOf(view, own);
-  if (!shares?.logins.memoryMib) return;
-  const isGraphical = hasOwner(own) || (await hasDesktop(host));
-  if (isGraphical && !hasOwner(own) && own.tags.kind !== 'server') {
-    await removeLimits(host);
-    throw new Error(
-      `the machine has a desktop: run "clusterctl member tag ${own.name} kind=workstation", or use kind=laptop or kind=server`,
-    );
-  }
-  const mib = shares.logins.memoryMib + shares.desktop.memoryMib;
-  // One user must leave room for the others to log in.
-  const eachMib = mib - Math.ceil(shares.logins.memoryMib / 5);
-  const hidesGpus = !isGraphical && (await gpusOf(host).cards(view.wallMs)).length > 0;
+/** One user must leave this much for the others to log in. */
+const roomForOthers = (loginsMib: number) => Math.ceil(loginsMib / 5);
+
+/** On a workstation or laptop, the owner has the whole machine while no job runs. */
+async function keepOwnerLimits(host: Host, { logins, desktop }: Shares, guests: readonly number[]) {
+  await removeServerLimits(host);
+  const mib = logins.memoryMib + desktop.memoryMib;
+  await limitGuests(host, guests, mib - roomForOthers(logins.memoryMib));
+  await limitForJobs(host, (await hasConfinedJobs(host)) ? mib : undefined);
+}
+
+async function keepServerLimits(host: Host, { logins: { memoryMib: mib } }: Shares, hidesGpus: boolean) {
+  await removeOwnerLimits(host);
+  const eachMib = mib - roomForOthers(mib);
   if (mib < (await presentLimitMib(host)) && (await usedMib(host)) > eachMib)
     throw new Error(
       `they already use more than their ${mib} MiB: end their programs, or run "clusterctl member share set --login-memory SIZE"`,
     );
   const hasChanged = await keepUnits(host, {
-    [files.all]: `${confMark}\n[Slice]\nMemoryMax=${mib}M\n${hasOwner(own) ? '' : 'MemorySwapMax=0\nCPUWeight=10\nIOWeight=10\n'}`,
+    [files.all]: `${confMark}\n[Slice]\nMemoryMax=${mib}M\nMemorySwapMax=0\nCPUWeight=10\nIOWeight=10\n`,
     [files.each]: `${confMark}\n[Slice]\nMemoryMax=${eachMib}M\n${hidesGpus ? noGpus : ''}`,
     // This replaces the drop-in of the same name above.
     [files.root]: `${confMark}\n[Unit]\nWants=${rootUnit}\nAfter=${rootUnit}\n`,
     [files.rootUnit]: rootUnitText(mib),
   });
   if (hasChanged) await systemctl(host, 'restart', rootUnit);
+}
+
+/**
+ * @param guests the UIDs of the accounts that the machine did not have before it joined
+ * @throws Error with the reason why logins are not limited, and the fix
+ */
+export async function keepLimits(
+  host: Host,
+  view: ClusterView,
+  own: ViewNode,
+  guests: readonly number[] = [],
+): Promise<void> {
+  const shares = sharesOf(view, own);
+  if (!shares?.logins.memoryMib) return;
+  const isGraphical = await hasDesktop(host);
+  if (hasOwner(own)) await keepOwnerLimits(host, shares, guests);
+  else if (isGraphical && own.tags.kind !== 'server') {
+    await removeLimits(host);
+    throw new Error(
+      `the machine has a desktop: run "clusterctl member tag ${own.name} kind=workstation", or use kind=laptop or kind=server`,
+    );
+  } else
+    await keepServerLimits(host, shares, !isGraphical && (await gpusOf(host).cards(view.wallMs)).length > 0);
   const canLimit = (await textOrEmpty(host, '/sys/fs/cgroup/cgroup.controllers')).includes('memory');
   if (
     canLimit &&

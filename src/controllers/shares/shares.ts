@@ -1,6 +1,6 @@
 // The shares controller: keeps the rules, and lets a busy member run empty when its share for jobs must shrink.
 
-import { threadsPerCore } from '../../host/processors.ts';
+import { processorsOf } from '../../host/processors.ts';
 import { fitsIn, sharesOf, sharesText } from '../../model/division.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
@@ -69,6 +69,9 @@ const settings: SettingsValidator = {
 export const sharesController = {
   name: service,
   settings,
-  facts: async host => ({ threadsPerCore: await threadsPerCore(host) }),
+  async facts(host) {
+    const { inOrder, threadsPerCore, spareThreads } = await processorsOf(host);
+    return { threadsPerCore, ...(spareThreads > 0 && { cores: inOrder.length, spareThreads }) };
+  },
   decide: decideDrains,
 } satisfies Controller;

@@ -1,13 +1,14 @@
 // Creates, updates and deletes ClusterOS accounts on this machine. Touches another account only if it is that of a cluster user
 // (adoption.ts), because it might be managed by an administrator or a directory service such as LDAP.
 
+import { type Adoption, readRecord } from '../../host/account-record.ts';
 import { idsOf, localEntries } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { User, UserSettings } from '../../model/users.ts';
+import { runAccountTool as run } from './account-tool.ts';
 import { releaseAdopted, updateAdopted } from './adoption.ts';
 import { processEndMs } from './limits.ts';
-import { type Adoption, readRecord, runAccountTool as run } from './record.ts';
 import { beyondOwnRange } from './reserved-ids.ts';
 
 /** Names of the groups that have the same ID on all machines, such as `video` (Debian policy, 9.2.2). */

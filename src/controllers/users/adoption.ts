@@ -1,5 +1,6 @@
 // Adopts the account of a cluster user that this machine had before. It keeps its password and its own groups, and is never deleted.
 
+import { type Adoption, readRecord } from '../../host/account-record.ts';
 import { accountsOn, entriesOf, localEntries } from '../../host/getent.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
@@ -17,7 +18,7 @@ import { settingsIn, type User } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Counterparts, RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import { type Adoption, readRecord, runAccountTool } from './record.ts';
+import { runAccountTool } from './account-tool.ts';
 
 /** With a prefix, usermod does not refuse a user who is logged in. Her sessions keep the home that they began with. */
 const setHome = (host: Host, name: string, home: string) =>

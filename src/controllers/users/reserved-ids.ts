@@ -5,7 +5,7 @@ import type { Host } from '../../host/host.ts';
 import { idText, placeholderFor } from '../../model/accounts.ts';
 import { firstSharedId } from '../../model/limits.ts';
 import type { UserSettings } from '../../model/users.ts';
-import { runAccountTool } from './record.ts';
+import { runAccountTool } from './account-tool.ts';
 
 const mark =
   '# ClusterOS gives out the higher IDs. It removes these lines when the machine leaves the cluster.';

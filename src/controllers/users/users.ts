@@ -1,5 +1,6 @@
 // The users controller: gives every member the same accounts, groups, SSH keys and home folders.
 
+import { recordFileIn } from '../../host/account-record.ts';
 import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import { isMounted } from '../../host/home-mount.ts';
@@ -52,7 +53,7 @@ export function usersController({
 }: Pick<Context, 'configDir' | 'view' | 'counterparts'>) {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
-  const listFile = `${configDir}/accounts.json`;
+  const listFile = recordFileIn(configDir);
   return {
     name: service,
     settings: settingsValidator(counterparts),

@@ -223,3 +223,13 @@ export async function finishInterrupted(host: Host): Promise<void> {
 /** Changes whenever somebody installs or removes a package. */
 export const dpkgMark = async (host: Host) =>
   `${await sizeOf(host, '/var/lib/dpkg/status')} ${await sizeOf(host, '/var/log/dpkg.log')}`;
+
+/** Whether MySQL or Percona is installed. MariaDB's packages conflict with their servers, and with their clients. */
+export const hasMysql = (installed: Awaited<ReturnType<typeof installedOn>>): boolean =>
+  installed
+    .entries()
+    .some(
+      ([name, { state }]) =>
+        state === 'installed' &&
+        /^(mysql-(community-)?(server|client)(-core|-\d|$)|percona-server-(server|client))/.test(name),
+    ) && !installed.has('mariadb-server-core');

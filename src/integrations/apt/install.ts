@@ -3,13 +3,14 @@ import { z } from 'zod';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { systemOf } from '../../host/os-release.ts';
-import { localNames } from '../../model/releases.ts';
+import { accountingPackages, localNames } from '../../model/releases.ts';
 import { messageOf, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import {
   aptGet,
   type Change,
   change,
   finishInterrupted,
+  hasMysql,
   installedOn,
   refresh,
   requireRoom,
@@ -38,8 +39,13 @@ export async function missingOn(host: Host, names: readonly string[]): Promise<r
 }
 
 /** Translates the names of the cluster's list, which are those of Debian 13. */
-export const namesOn = async (host: Host, names: readonly string[]) =>
-  localNames(names, await systemOf(host), (await installedOn(host)).has('clusteros-slurm'));
+export async function namesOn(host: Host, names: readonly string[]): Promise<readonly string[]> {
+  const installed = await installedOn(host);
+  // Such a machine is never the controller of a cluster with accounting.
+  const skipsAccounting = hasMysql(installed) && accountingPackages.every(each => names.includes(each));
+  const wanted = names.filter(name => !(skipsAccounting && accountingPackages.includes(name)));
+  return localNames(wanted, await systemOf(host), installed.has('clusteros-slurm'));
+}
 
 /** A driver recommends a whole desktop. */
 const flagsFor = (isDriver: boolean) => (isDriver ? ['--no-install-recommends'] : []);

@@ -2,6 +2,7 @@
 import type { Host } from '../../host/host.ts';
 import { oneLine } from '../../model/service-error.ts';
 import { type Card, measured } from './card.ts';
+import type { Client } from './outsiders.ts';
 import { isApu, type PciGpu, sysfsText } from './pci.ts';
 
 const noDriver =
@@ -48,4 +49,24 @@ async function cardAt(host: Host, node: string): Promise<Card | undefined> {
     isIntegrated: isApu(`1002:${id}`) || (memoryMib !== undefined && memoryMib <= 1024),
     problem: '',
   };
+}
+
+const kfd = '/sys/class/kfd/kfd';
+
+/** The processes that have memory on a card through ROCm, by device file. A desktop does not use ROCm. */
+export async function amdClients(host: Host): Promise<readonly Client[]> {
+  const pids = await host.listFolder(`${kfd}/proc`);
+  const clients: Client[] = [];
+  for (const node of pids.length > 0 ? await host.listFolder(`${kfd}/topology/nodes`) : []) {
+    const read = (name: string) => sysfsText(host, `${kfd}/topology/nodes/${node}/${name}`);
+    const [id, minor] = [
+      await read('gpu_id'),
+      /^drm_render_minor (\d+)/m.exec(await read('properties'))?.[1],
+    ];
+    for (const pid of pids) {
+      const usedMib = measured(await sysfsText(host, `${kfd}/proc/${pid}/vram_${id}`), 2 ** 20);
+      if (usedMib) clients.push({ card: `/dev/dri/renderD${minor}`, pid: Number(pid), usedMib });
+    }
+  }
+  return clients;
 }

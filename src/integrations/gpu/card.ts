@@ -16,6 +16,8 @@ export interface Card {
   readonly isIntegrated?: boolean;
   /** Set if the card is divided into MIG instances. A job could not use it as a whole. */
   readonly isDivided?: boolean;
+  /** Who computes on the card outside of jobs and pods, or did so a moment ago. */
+  readonly outsider?: string | undefined;
   /** Why the card does not work, and the fix; empty if it works. The same problem must produce the same text. */
   readonly problem: string;
 }

@@ -3,9 +3,10 @@ import { Backoff } from '../../host/backoff.ts';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { failureUnconfined } from '../../host/systemd.ts';
-import { amdCards } from './amd.ts';
+import { amdCards, amdClients } from './amd.ts';
 import type { Card } from './card.ts';
-import { hangText, isStuck, nvidiaCards } from './nvidia.ts';
+import { hangText, isStuck, nvidiaCards, nvidiaClients } from './nvidia.ts';
+import { outsidersOf } from './outsiders.ts';
 import { gpusOnPci, type PciGpu, pciFolder } from './pci.ts';
 
 /** Contains the Unix time at which an operator last declared the cards repaired. */
@@ -17,6 +18,9 @@ const createFiles = [
   ['nvidia-smi', '-L'],
 ];
 
+/** Somebody who tries a script again and again keeps the card in between. Each change restarts slurmd. */
+const outsiderKeptMs = 45_000;
+
 const deviceNames = async (host: Host) =>
   (await host.listFolder('/dev')).filter(name => /^(nvidia|kfd)/.test(name)).join();
 
@@ -27,6 +31,7 @@ class Inventory {
   #latest: { readonly cards: readonly Card[]; readonly devices: string; readonly atMs: number } | undefined;
   #running: Promise<readonly Card[]> | undefined;
   #hangs = 0;
+  readonly #outsiders = new Map<string, { readonly who: string; readonly atMs: number }>();
 
   constructor(host: Host) {
     this.#host = host;
@@ -54,9 +59,29 @@ class Inventory {
     if (names !== this.#pci.names) this.#pci = { names, gpus: await gpusOnPci(host) };
     const devices = await deviceNames(host);
     const found = [...(await this.#nvidia(atMs)), ...(await amdCards(host, this.#pci.gpus))];
-    const cards = found.sort((a, b) => a.file.localeCompare(b.file, 'en', { numeric: true }));
+    const cards = (await this.#withOutsiders(found, atMs)).sort((a, b) =>
+      a.file.localeCompare(b.file, 'en', { numeric: true }),
+    );
     this.#latest = { cards, devices, atMs };
     return cards;
+  }
+
+  async #withOutsiders(cards: readonly Card[], nowMs: number): Promise<Card[]> {
+    const host = this.#host;
+    const has = (wanted: Card['vendor']) =>
+      cards.some(({ vendor, model, problem }) => vendor === wanted && model !== '' && problem === '');
+    const clients = [
+      ...(has('nvidia') && this.#hangs === 0 ? await nvidiaClients(host) : []),
+      ...(has('amd') ? await amdClients(host) : []),
+    ];
+    for (const [card, who] of await outsidersOf(host, clients))
+      this.#outsiders.set(card, { who, atMs: nowMs });
+    for (const [card, { atMs }] of this.#outsiders)
+      if (Math.abs(nowMs - atMs) >= outsiderKeptMs) this.#outsiders.delete(card);
+    return cards.map(card => {
+      const seen = this.#outsiders.get(card.bus) ?? this.#outsiders.get(card.file);
+      return seen ? { ...card, outsider: seen.who } : card;
+    });
   }
 
   async #nvidia(nowMs: number): Promise<readonly Card[]> {

@@ -3,6 +3,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { oneLine } from '../../model/service-error.ts';
 import { type Card, measured } from './card.ts';
+import type { Client } from './outsiders.ts';
 import { generationOf, type PciGpu } from './pci.ts';
 
 /** Without the persistence daemon, the driver starts each card for each query, which takes seconds on a machine with eight. */
@@ -10,6 +11,8 @@ const queryTimeoutMs = 20_000;
 const options = { timeoutMs: commandTimeoutMs };
 const fields =
   'index,pci.bus_id,name,memory.total,memory.used,utilization.gpu,temperature.gpu,mig.mode.current';
+/** DKMS signs with this key on Ubuntu. */
+const ubuntuKey = '/var/lib/shim-signed/mok/MOK.der';
 const reboot = 'reboot with "clusterctl member reboot"';
 
 export const hangText = `nvidia-smi hangs, so the driver has crashed: ${reboot}`;
@@ -71,8 +74,9 @@ async function whyUnlisted(
   const secureBoot = await host.readFile(
     '/sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c',
   );
+  const key = (await host.readFile(ubuntuKey)) === undefined ? '/var/lib/dkms/mok.pub' : ubuntuKey;
   return secureBoot?.[4] === 1
-    ? 'Secure Boot rejects the driver until you enrol its key: at the machine, run "mokutil --import /var/lib/dkms/mok.pub", choose a password, reboot, and select "Enroll MOK"'
+    ? `Secure Boot rejects the driver until you enrol its key: at the machine, run "mokutil --import ${key}", choose a password, reboot, and select "Enroll MOK"`
     : `its driver is not loaded: ${reboot}. If that does not help, run "dkms status"`;
 }
 
@@ -106,6 +110,17 @@ async function xidErrors(host: Host, sinceS: number): Promise<ReadonlyMap<string
   return new Map(
     errors.map(([, slot, xid = '']) => [busFrom(`${slot}.0`), `Xid ${xid} (${seriousXids[xid]}): ${reboot}`]),
   );
+}
+
+/** The processes that compute, by PCI address. One that only draws is not listed. */
+export async function nvidiaClients(host: Host): Promise<readonly Client[]> {
+  const args = ['--query-compute-apps=gpu_bus_id,pid,used_memory', '--format=csv,noheader,nounits'];
+  const { stdout } = await host.run('nvidia-smi', args, { timeoutMs: queryTimeoutMs });
+  return [...stdout.matchAll(/^([\w:.]+), (\d+), (.*)$/gm)].map(([, bus = '', pid, used]) => ({
+    card: busFrom(bus),
+    pid: Number(pid),
+    usedMib: measured(used),
+  }));
 }
 
 /** Whether an earlier query still sleeps in the driver. It cannot be killed, and each further one would join it. */

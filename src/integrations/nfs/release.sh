@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs beside a shutdown, until its very end. A program that has data for a missing NFS server survives SIGKILL, and so does nfsd on a
 # suspended DRBD device. Each would hold the shutdown for minutes, or for ever. Only writes that were never confirmed are given up.
-: "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}"
+: "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}" "${patience_s:?}" "${answer_s:?}"
 
 is_mounted() { grep -qs " $folder nfs" /proc/1/mounts; }
 
@@ -18,15 +18,14 @@ give_up() {
 
 # systemd has stopped the network, and now waits for the last programs.
 trap 'give_up; exit 0' TERM
-# A failover has ended after these 90 s.
-sleep 75
+sleep "$patience_s"
 for _ in $(seq 100); do
   rm -f "$answered"
   {
     dd if=/dev/zero of="$probe" bs=1 count=1 oflag=nofollow,nonblock conv=fsync,notrunc
     : >"$answered"
   } 2>/dev/null &
-  sleep 15
+  sleep "$answer_s"
   for minor in $minors; do
     grep -qs "^$minor: .* ds:[^ ]* . s" /proc/drbd || continue
     # shellcheck disable=SC2016 # any user could have created DRBD's lock file

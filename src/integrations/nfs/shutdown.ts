@@ -10,11 +10,17 @@ const unit = 'clusteros-home-release.service';
 const scriptFile = '/run/clusteros-home-release.sh';
 const script = readScript(new URL('./release.sh', import.meta.url));
 
-/** Lasts until the machine boots. @param minors of the DRBD devices @throws ServiceError */
+/**
+ * Lasts until the machine boots.
+ * @param minors of the DRBD devices
+ * @param isAttended whether somebody waits for the shutdown. Otherwise, it outlasts a failover, which takes up to 90 s
+ * @throws ServiceError
+ */
 export async function releaseAtShutdown(
   host: Host,
   member: string,
   minors: readonly number[],
+  isAttended: boolean,
 ): Promise<void> {
   const [, device = 'none'] =
     new RegExp(`^\\d+ \\d+ (\\d+:\\d+) \\S+ ${sharedFolder} `, 'm').exec(
@@ -27,6 +33,8 @@ export async function releaseAtShutdown(
     device,
     minors: minors.join(' '),
     mute: muting,
+    patience_s: isAttended ? 0 : 75,
+    answer_s: isAttended ? 4 : 15,
   };
   await keepFiles(host, { [scriptFile]: withVariables(script, variables) });
   await keepUnits(host, {

@@ -24,6 +24,8 @@ export interface Policy {
   /** UIDs of the cluster's users. The LAN cannot reach their programs, whichever port they use. */
   readonly userIds: readonly number[];
   readonly hasKubernetes: boolean;
+  /** The bridges of Docker's networks on this machine, besides docker0. */
+  readonly containerBridges?: readonly string[];
   /** Absent unless the cluster has a replicated storage. */
   readonly storage?: StoragePolicy;
 }
@@ -140,13 +142,15 @@ type Direction = 'in' | 'out';
 
 /** Matches for the packets from, or to, peers that may use every port: this machine, its containers, the members and trusted networks. */
 function insiders(
-  { device, hasTailnet, members, trustedNetworks, hasKubernetes }: Policy,
+  { device, hasTailnet, members, trustedNetworks, hasKubernetes, containerBridges = [] }: Policy,
   way: Direction,
 ): readonly string[] {
   // Any machine on a LAN can use a member's address as its sender address, but it cannot send through the tailnet's interface.
   const via = hasTailnet && device !== undefined ? `${deviceIs(device, way)} ` : '';
   return [
-    ...['lo', 'docker0', ...(hasKubernetes ? podDevices : [])].map(each => deviceIs(each, way)),
+    ...['lo', 'docker0', ...containerBridges, ...(hasKubernetes ? podDevices : [])].map(each =>
+      deviceIs(each, way),
+    ),
     ...addressIn(members, way).map(match => `${via}${match}`),
     ...addressIn(trustedNetworks, way),
   ];

@@ -37,7 +37,7 @@ import { accountsPiece, restoreAccounts } from './accounting/transfer.ts';
 import { slurmCapabilities, slurmFacts } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
 import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
-import { accountingFromStart, settingsValidator } from './config/settings-check.ts';
+import { accountingFromStart, pendingAccounting, settingsValidator } from './config/settings-check.ts';
 import { missingControllerStep, takenBy } from './controller/controller.ts';
 import { recentEpilogs, registerAgain } from './controller/ended-jobs.ts';
 import { LeaseLender } from './controller/handover.ts';
@@ -126,6 +126,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     facts: slurmFacts,
     decide: view => [
       ...(options.startsAccounting ? accountingFromStart(view, options.startsFifo) : []),
+      ...pendingAccounting(view),
       ...decideSlurm(view, failoverMs(view)),
     ],
     workLeft: slurmWork,
@@ -310,7 +311,7 @@ function workerGroup(parts: Parts): RoleGroup {
   return {
     name: 'worker',
     watch: async host =>
-      `${await pidsOf(host, [munged, slurmd])} ${await isReplaced(host, slurmd)} ${gpusOf(host).latest.map(({ file, problem }) => file + problem)}`,
+      `${await pidsOf(host, [munged, slurmd])} ${await isReplaced(host, slurmd)} ${gpusOf(host).latest.map(({ file, problem, outsider }) => [file, problem, Boolean(outsider)])}`,
     pass: async (...given) => (await reportsOf(...given)).map(report => withResize(report, pending)),
   };
 }

@@ -100,6 +100,7 @@ test('units start in this order: tailscaled, tailscale-auth, wait-for-tailscale,
       assert.ok(setting(unit, name).includes(before), `${unit}: ${name}=${before}`);
     assert.equal(setting(unit, 'Requires'), '', `${unit}: a failed unit must not block the next one`);
     assert.equal(setting(unit, 'WantedBy'), 'multi-user.target');
+    assert.equal(setting(unit, 'DefaultDependencies'), 'no', `${unit}: the boot must not wait for it`);
   }
 });
 

@@ -123,15 +123,16 @@ test('the leader becomes the controller if it can, and otherwise the capable nod
   assert.equal(controllerOf('a', []), undefined);
 });
 
-test('a new cluster turns on accounting if all possible controllers can run it', () => {
+test('a new cluster turns on accounting if a possible controller can run it, and otherwise leaves it pending', () => {
   const decisions = (capable: readonly string[]) => {
     const more = (id: string): Capability[] => (capable.includes(id) ? ['slurm-accounting'] : []);
     const nodes = ids.map(id => nodeOf(id, { capabilities: ['slurm-controller', ...more(id)] }));
     return accountingFromStart(viewOf(empty, 'a', nodes));
   };
-  const [setting] = decisions(ids).filter(each => each.kind === 'configure');
-  assert.equal(settingsOf(setting).accounting.enabled, true);
-  assert.deepEqual(decisions(['a']), []);
+  const accountingOf = (capable: readonly string[]) =>
+    settingsOf(decisions(capable).find(each => each.kind === 'configure')).accounting;
+  for (const capable of [ids, ['a']]) assert.equal(accountingOf(capable).enabled, true);
+  assert.deepEqual(accountingOf([]), { enabled: false, pending: true, keepMonths: 24 });
 });
 
 test('if the munge key was lost with the previous leader, the next leader creates a new key', () => {

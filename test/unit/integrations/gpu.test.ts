@@ -166,7 +166,65 @@ test('a driver that is not loaded asks for a reboot, or for the key under Secure
   host.programs.set('nvidia-smi', () => failures.notLoaded);
   assert.match(await check(host), /not loaded: reboot/);
   host.put('/sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c', '\x06\0\0\0\x01');
-  assert.match(await check(host), /mokutil --import/);
+  assert.match(await check(host), /mokutil --import .var.lib.dkms/);
+  host.put('/var/lib/shim-signed/mok/MOK.der', '');
+  assert.match(await check(host), /mokutil --import .var.lib.shim-signed/);
+});
+
+function putProcess(
+  host: MemoryHost,
+  pid: number,
+  name: string,
+  group: string,
+  parent = 1,
+  uid = 1000,
+): void {
+  host.put(`/proc/${pid}/status`, `Name:\t${name}\nPPid:\t${parent}\nUid:\t${uid}\t${uid}\n`);
+  host.put(`/proc/${pid}/cgroup`, `0::/${group}\n`);
+}
+
+for (const [what, name, group, mib, wanted] of [
+  ['a training in a login', 'python', 'user.slice/session-1.scope', '23000', 'UID 1000 (python, PID 70)'],
+  ['a small program', 'python', 'user.slice/session-1.scope', '[N/A]', 'UID 1000 (python, PID 70)'],
+  ['a container', 'python', 'system.slice/docker-1a.scope', '900', 'UID 1000 (python, PID 70, in Docker)'],
+  [
+    "a user's imitation of a job",
+    'slurmstepd',
+    'user.slice/a_slurmstepd.scope/x',
+    '900',
+    'UID 1000 (slurmstepd, PID 70)',
+  ],
+  ['a job', 'python', 'system.slice/a_slurmstepd.scope/job_1/step_0', '23000', undefined],
+  ['a pod', 'python', 'kubepods.slice/pod', '23000', undefined],
+  ['a desktop', 'gnome-remote-de', 'user.slice/app.slice', '258', undefined],
+] as const)
+  test(`${what} ${wanted ? 'keeps' : 'does not keep'} its card from jobs`, async () => {
+    const host = hostWith(cards.t4, cards.t4);
+    const { rows } = machineWith([cards.t4, cards.t4]);
+    let clients = `00000000:02:00.0, 70, ${mib}\n00000000:01:00.0, 99, 500\n`;
+    host.programs.set('nvidia-smi', ([query]) => ({
+      stdout: query?.includes('compute-apps') ? clients : rows.join(''),
+    }));
+    putProcess(host, 70, name, group);
+    const outsiders = async (nowMs: number) =>
+      (await gpusOf(host).cards(nowMs, 0)).map(each => each.outsider);
+    assert.deepEqual(await outsiders(0), [undefined, wanted]);
+    clients = '';
+    assert.deepEqual(await outsiders(10_000), [undefined, wanted]);
+    assert.deepEqual(await outsiders(60_000), [undefined, undefined]);
+  });
+
+test('a program on an AMD card is an outsider, unless it descends from slurmstepd', async () => {
+  const host = hostWith(cards.rx7900);
+  const kfd = '/sys/class/kfd/kfd';
+  host.put(`${kfd}/topology/nodes/1/gpu_id`, '4711\n');
+  host.put(`${kfd}/topology/nodes/1/properties`, 'simd_count 192\ndrm_render_minor 128\n');
+  host.put(`${kfd}/proc/70/vram_4711`, `${2 ** 33}\n`);
+  putProcess(host, 70, 'python', 'system.slice/clusteros-slurmd.service', 60);
+  putProcess(host, 60, 'slurmstepd', 'system.slice/clusteros-slurmd.service', 1, 0);
+  assert.equal((await gpusOf(host).cards(0, 0))[0]?.outsider, undefined);
+  putProcess(host, 60, 'tmux', 'user.slice');
+  assert.equal((await gpusOf(host).cards(0, 0))[0]?.outsider, 'UID 1000 (python, PID 70)');
 });
 
 test("the resources of an operator's gres.conf equal those that slurmctld shows", () => {

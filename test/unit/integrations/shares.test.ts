@@ -2,14 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { sharesController } from '../../../src/controllers/shares/shares.ts';
 import { hostsText } from '../../../src/host/host-names.ts';
-import { processorsInOrder } from '../../../src/host/processors.ts';
+import { processorsOf } from '../../../src/host/processors.ts';
 import { sharesOf } from '../../../src/model/division.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
 import { Ledger } from '../../../src/reconcile/ledger.ts';
 import { StartLimit } from '../../../src/reconcile/start-limit.ts';
 import { action } from '../../../src/reconcile/step.ts';
+import { hybridSysfs } from '../../harness/hybrid-processor.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const nodeWith = (capabilities: string, facts: Facts, tags = {}) =>
@@ -73,7 +75,18 @@ test("SLURM's first processors are the threads of the first core of the first so
     host.put(`${folder}/cpu${cpu}/topology/package_cpus_list`, cpu % 2 ? '1,3,5,7' : '0,2,4,6');
     host.put(`${folder}/cpu${cpu}/topology/thread_siblings_list`, `${cpu % 4},${(cpu % 4) + 4}`);
   }
-  assert.deepEqual(await processorsInOrder(host), [0, 4, 2, 6, 1, 5, 3, 7]);
+  assert.deepEqual(await processorsOf(host), {
+    inOrder: [0, 4, 2, 6, 1, 5, 3, 7],
+    threadsPerCore: 2,
+    spareThreads: 0,
+  });
+});
+
+test('on a hybrid processor, each core counts once, as in SLURM, and the fast ones come first', async () => {
+  const host = new MemoryHost();
+  for (const [path, text] of Object.entries(hybridSysfs)) host.put(`/sys/devices/system/cpu/${path}`, text);
+  assert.deepEqual((await processorsOf(host)).inOrder, [0, 2, 4, 6, 8, 10, 12, 13, 14, 15, 16, 17, 18, 19]);
+  assert.deepEqual(await sharesController.facts(host), { cores: 14, threadsPerCore: 1, spareThreads: 6 });
 });
 
 test('a daemon that keeps exiting is started ever more rarely, with a report, and at once with new settings', async () => {

@@ -43,16 +43,20 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
   },
 });
 
-/** ClusterOS cannot take a broken card out of an operator's gres.conf, so the whole member must stop taking jobs. */
+/** ClusterOS cannot take a broken or busy card out of an operator's gres.conf, so the whole member must stop taking jobs. */
 export const gresCheck: HealthCheck = {
   name: 'gres.conf',
   effect: 'drain',
   async run(host, { self }) {
-    const broken = gpusOf(host).latest.filter(({ problem, file }) => problem !== '' && file !== '');
+    const broken = gpusOf(host).latest.filter(
+      ({ problem, outsider, file }) => (problem !== '' || outsider) && file !== '',
+    );
     const text = broken.length === 0 ? '' : ((await operatorsGres(host)) ?? '');
     const listed = gresLines(text, self.name).flatMap(each => each.files);
     const card = broken.find(({ file }) => listed.includes(file) || /^AutoDetect=(?!off)/im.test(text));
-    return card ? `your ${files.gresConf} offers the broken GPU ${card.file}` : '';
+    return card
+      ? `your ${files.gresConf} offers the ${card.problem ? 'broken' : 'busy'} GPU ${card.file}`
+      : '';
   },
 };
 

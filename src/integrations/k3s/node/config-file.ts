@@ -68,7 +68,7 @@ const textOf = (place: Place, values: Record<string, unknown>) =>
 function shareLine({ member, share }: Place): string {
   if (!share) return '';
   const [cores, mib] = [
-    Math.max(0, (member.facts.cores ?? 0) - share.cores),
+    Math.max(0, (member.facts.cores ?? 0) + (member.facts.spareThreads ?? 0) - share.cores),
     (member.facts.memoryMib ?? 0) - share.memoryMib,
   ];
   return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;

@@ -2,7 +2,7 @@
 
 import { textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
-import { numbersIn, processorsInOrder } from '../../../host/processors.ts';
+import { numbersIn, processorsOf } from '../../../host/processors.ts';
 import { systemctl } from '../../../host/systemd.ts';
 import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../../model/division.ts';
 import type { ServiceReport } from '../../../model/report.ts';
@@ -22,8 +22,8 @@ import { readInstallation, writeInstallation } from './installation-record.ts';
 async function confineCores(host: Host, { cores }: Share): Promise<void> {
   const present = await textOf(host, '/sys/fs/cgroup/kubepods.slice/cpuset.cpus');
   if (present === undefined) return;
-  const wanted = (await processorsInOrder(host))
-    .slice(0, cores || 1)
+  const wanted = (await processorsOf(host)).inOrder
+    .slice(-(cores || 1))
     .toSorted((a, b) => a - b)
     .join();
   if (numbersIn(present.trim()).join() !== wanted)

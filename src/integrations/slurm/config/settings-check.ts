@@ -16,9 +16,15 @@ import type { ClusterView, Decision } from '../../../model/view.ts';
 import type { SettingsValidator } from '../../../reconcile/controller.ts';
 import { squeue } from '../commands.ts';
 import { service } from '../names.ts';
-import { controllerAssignment, controllerCandidates } from '../plan/candidates.ts';
+import {
+  canAccount,
+  controllerAssignment,
+  controllerCandidates,
+  controllerNode,
+  isServing,
+} from '../plan/candidates.ts';
 import { faultIn } from './conf-check.ts';
-import { settingsIn } from './node-resources.ts';
+import { settingsIn, unreadableSettings } from './node-resources.ts';
 import { ownKeyIn, slurmConfText } from './slurm-conf.ts';
 
 export const settingsValidator: SettingsValidator = {
@@ -71,23 +77,35 @@ async function refusalOf(
     : { refused: `SLURM rejected these settings: ${fault}`, path: line < 0 ? [] : ['extra', line] };
 }
 
-/** Names of controller candidates that do not have the accounting software installed. */
+/** Names the controller candidates if none of them has the accounting software. Otherwise, the controller goes to one that has. */
 function withoutAccounting(view: ClusterView): readonly string[] {
-  return controllerCandidates(view)
-    .filter(({ capabilities: can }) => can.includes('slurm-controller') && !can.includes('slurm-accounting'))
-    .map(({ name }) => name);
+  const able = view.nodes.filter(each => each.standing !== 'observer' && canAccount(each));
+  return able.length > 0 ? [] : controllerCandidates(view).map(({ name }) => name);
 }
 
-/**
- * Turns on accounting before SLURM starts for the first time, if every controller candidate can run it and no operator has changed the
- * settings.
- */
+/** Turns on accounting before SLURM starts for the first time, unless an operator has changed the settings. */
 export function accountingFromStart(view: ClusterView, isFifo = false): Decision[] {
   const isNew = !controllerAssignment(view) && !view.settings[service];
-  if (!isNew || controllerCandidates(view).length === 0 || withoutAccounting(view).length > 0) return [];
-  const accounting = { ...defaultSettings.accounting, enabled: true };
+  if (!isNew || controllerCandidates(view).length === 0) return [];
+  const start = withoutAccounting(view).length === 0 ? { enabled: true } : { pending: true };
+  const accounting = { ...defaultSettings.accounting, ...start };
   const settings = { ...defaultSettings, accounting, extra: isFifo ? [fifoLine] : [] };
   return [{ kind: 'configure', service, settings }];
+}
+
+/** Turns on an accounting that is pending, once the controller serves on a member that can run it. */
+export function pendingAccounting(view: ClusterView): Decision[] {
+  const [settings, holder] = [settingsIn(view), controllerNode(view)];
+  const { pending, ...accounting } = settings.accounting;
+  if (!pending || !holder || !canAccount(holder) || !isServing(view) || unreadableSettings(view)) return [];
+  return [
+    {
+      kind: 'configure',
+      service,
+      from: view.settings[service]?.version ?? 0,
+      settings: { ...settings, accounting: { ...accounting, enabled: true } },
+    },
+  ];
 }
 
 /**

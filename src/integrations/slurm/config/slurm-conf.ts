@@ -75,6 +75,8 @@ export function slurmConfText({
     MaxArraySize: 20_001,
     MaxJobCount: 80_000,
     ScronParameters: 'enable',
+    // Otherwise, some builds of slurmd leave out Intel's efficient cores, and others do not.
+    SlurmdParameters: 'allow_ecores',
     ...(contains && allowsNamespaces(settings) && { PrologFlags: 'Contain' }),
     ...(hasNamespaces && allowsNamespaces(settings) && { JobContainerType: 'job_container/tmpfs' }),
     ...(hasScratch && { TmpFS: scratchFolder }),
@@ -137,7 +139,7 @@ const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4'
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */

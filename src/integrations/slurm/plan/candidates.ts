@@ -1,7 +1,7 @@
 // Selects the nodes that can be SLURM's controller (voters and learners with slurmctld), in order of preference. Pure.
 import { isEvacuating } from '../../../model/drains.ts';
 import { reportOf } from '../../../model/joins.ts';
-import { settingsOf } from '../../../model/slurm.ts';
+import { settingsOf, wantsAccounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
@@ -27,6 +27,8 @@ export function isServing(view: ClusterView): boolean {
   const assignment = controllerAssignment(view);
   return assignment !== undefined && reportOf(view.nodes, assignment)?.state === 'ready';
 }
+
+export const canAccount = ({ capabilities }: ViewNode) => capabilities.includes('slurm-accounting');
 
 export const slurmUidOf = (node: ViewNode | undefined) => node?.facts.slurmUid;
 
@@ -59,8 +61,7 @@ export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   );
   const servers = all.every(isLaptop) ? all : all.filter(node => !isLaptop(node));
   // A machine with MySQL cannot get MariaDB, and the accounting would stop while it is the controller.
-  const canAccount = ({ capabilities }: ViewNode) => capabilities.includes('slurm-accounting');
-  const needsAccounting = settingsOf(view.settings[service]).accounting.enabled && servers.some(canAccount);
+  const needsAccounting = wantsAccounting(settingsOf(view.settings[service])) && servers.some(canAccount);
   const able = needsAccounting ? servers.filter(canAccount) : servers;
   const present = able.filter(node => node.state === 'alive' && !isEvacuating(node));
   const newest = present

@@ -3,13 +3,14 @@
 import { isEvacuating } from '../../../model/drains.ts';
 import { joinsOf, reportOf } from '../../../model/joins.ts';
 import { failoverSecondsDefault } from '../../../model/limits.ts';
+import { settingsOf, wantsAccounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
 import { slurmDrains } from './availability.ts';
-import { controllerAssignment, controllerCandidates } from './candidates.ts';
+import { canAccount, controllerAssignment, controllerCandidates } from './candidates.ts';
 
 /**
  * Returns the changes that the leader still needs to make to the cluster state, if any.
@@ -47,7 +48,7 @@ export function decideSlurm(view: ClusterView, failoverMs = failoverSecondsDefau
 function canReplace(
   node: ViewNode,
   assignment: Assignment,
-  { nodes, operations }: ClusterView,
+  { nodes, operations, settings }: ClusterView,
   failoverMs: number,
 ): boolean {
   const { token, former } = assignment;
@@ -60,6 +61,7 @@ function canReplace(
     report?.state === 'released' ||
     isEvacuating(holder) ||
     (isLaptop(holder) && !isLaptop(node)) ||
+    (wantsAccounting(settingsOf(settings[service])) && !canAccount(holder) && canAccount(node)) ||
     // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(report.reason));

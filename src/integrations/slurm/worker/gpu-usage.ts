@@ -33,6 +33,7 @@ export async function gpuUsage(host: Host, view: ClusterView) {
     });
   return inventory.latest.map(card => {
     const why = whyWithheld(card, integratedGpus);
+    const taken = card.outsider && `${card.outsider} uses it outside SLURM`;
     const isBroken = why !== '' && why === card.problem && gpus !== 'none';
     return {
       device: card.bus || card.file,
@@ -47,10 +48,10 @@ export async function gpuUsage(host: Host, view: ClusterView) {
       jobs: held.filter(each => each.files.includes(card.file)).map(({ job }) => job),
       health: isBroken
         ? ('failing' as const)
-        : why !== '' || gpus === 'none'
+        : why !== '' || taken || gpus === 'none'
           ? ('unused' as const)
           : ('ok' as const),
-      detail: why || (gpus === 'pods' ? 'belongs to Kubernetes' : ''),
+      detail: why || taken || (gpus === 'pods' ? 'belongs to Kubernetes' : ''),
     };
   });
 }

@@ -39,6 +39,8 @@ async function stepGroups(host: Host, job = '\\d+'): Promise<readonly string[]> 
   return paths;
 }
 
+export const hasConfinedJobs = async (host: Host) => (await stepGroups(host)).length > 0;
+
 const killScript = readScript(new URL('./kill-group.sh', import.meta.url));
 /** The agent's own unit cannot write to control groups. */
 const kill = (host: Host, group: string) => runUnconfined(host, ['sh', '-c', killScript, 'sh', group]);

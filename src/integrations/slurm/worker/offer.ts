@@ -24,7 +24,7 @@ import { comparable, type GresLine, gresConfText, gresLines, gresText } from './
 export interface Offer {
   /** Undefined if the machine does not report its size. */
   readonly share: Share | undefined;
-  /** Number of processors, counted from the first, that jobs do not get. */
+  /** Number of processors, counted from the last, that jobs do not get. */
   readonly reservedCores: number;
   /** For `sbatch --tmp`. */
   readonly scratchMib: number;
@@ -46,11 +46,12 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   const { gpuShards: shards = 0, integratedGpus } = ruleFor(view, own);
   const cards = await gpusOf(host).cards(view.wallMs);
   const working = share?.gpus === false ? [] : cards.filter(each => whyWithheld(each, integratedGpus) === '');
+  const free = working.filter(({ outsider }) => outsider === undefined);
   const present = await textOrEmpty(host, files.gresConf);
   const isOperators = present !== '' && !isOurs(present);
   const gresConf = isOperators
     ? present
-    : gresConfText({ cards, offered: working, shards, confines: confines(view) });
+    : gresConfText({ cards, offered: free, shards, confines: confines(view) });
   const all = isOperators
     ? await operatorsLines(host, view, gresConf, working)
     : gresLines(gresConf, own.name);
@@ -118,9 +119,10 @@ async function operatorsLines(
 
 /** The node's line of slurm.conf(5), for `slurmd --conf`. */
 export function nodeLine({ share, reservedCores, scratchMib, features, gres }: Offer): readonly string[] {
+  const first = share?.cores ?? 0;
   return [
     ...(share ? [`RealMemory=${share.memoryMib}`] : []),
-    ...(reservedCores === 0 ? [] : [`CpuSpecList=0-${reservedCores - 1}`]),
+    ...(reservedCores === 0 ? [] : [`CpuSpecList=${first}-${first + reservedCores - 1}`]),
     ...(scratchMib === 0 ? [] : [`TmpDisk=${scratchMib}`]),
     ...(features.length === 0 ? [] : [`Feature=${features.join(',')}`]),
     ...(gres === '' ? [] : [`Gres=${gres}`]),
