@@ -5,6 +5,7 @@ import { doctorTimeoutMsDefault } from '../limits.ts';
 import { formats, type Noun, printList } from '../output.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { addTest } from './doctor-test.ts';
 import { addBundle } from './logs.ts';
 
 const findingNoun: Noun<Finding__Output> = {
@@ -24,6 +25,7 @@ export function addDoctor(program: Verb): void {
       doctorTimeoutMsDefault,
     )
     .run(doctor);
+  addTest(verb);
   addBundle(verb);
 }
 

@@ -1,4 +1,4 @@
-"""The job of "clusterctl gpu test". It needs only the driver, and exits with a message if the GPU does not work."""
+"""A job of "clusterctl doctor test". It needs only the driver, and exits with a message if the GPU does not work."""
 import ctypes as c
 import glob
 import os

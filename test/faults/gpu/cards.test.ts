@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import {
+  asUser,
   atHome,
   loginPackages,
   missingForSoak,
@@ -54,18 +55,43 @@ test('cards whose device files appear only at first use are offered, with the mo
   await untilOutput(a, 'sacct -aXnP -o alloctres', /gres\/gpu=1/);
 });
 
-test('gpu test runs a job on each kind of card, and fails without the library', async t => {
-  const broken = await attempt(a, 'clusterctl gpu test');
-  assert.match(broken.text, /node-b gpu:t4 FAILED: libcuda.so.1/);
+test('doctor test runs a job on each kind of card, and fails without the library', async t => {
+  const broken = await attempt(a, 'clusterctl doctor test');
+  assert.match(broken.text, /gpu:t4 +node-b +FAILED +libcuda.so.1/);
   assert.equal(broken.exitCode, 6);
   for (const host of [a, b]) {
     host.writeFile('/root/cuda.c', libcuda);
     await shell(host, 'gcc -shared -fPIC -o /usr/lib/libcuda.so.1 /root/cuda.c');
   }
-  const output = await guide.follow('Use GPUs', shellOn(a, '/root'));
+  const output = await guide.follow('Use GPUs', shellOn(a, '/root'), { mayExitWith: 6 });
   t.diagnostic(output);
-  assert.match(output, /node-a gpu:a6000 passed: card 1 filled/);
-  assert.match(output, /node-c gpu:rx7900xtx passed/);
+  assert.match(output, /gpu:a6000 +node-a +passed +card 1 filled/);
+  assert.match(output, /gpu:rx7900xtx +node-c +passed/);
+  assert.match(output, /MPI +node-a,node-b,node-c +passed +3 of 3 ranks/);
+  // These hosts have no cgroup controllers.
+  assert.deepEqual(new Set(output.match(/^\S+( limit)?(?= +\S+ +FAILED)/gm)), new Set(['memory limit']));
+});
+
+test('a card that somebody uses outside SLURM is held back, and a display or a job does not count', async () => {
+  const run = (name: string, bus: number, mib: number) =>
+    `cp /usr/bin/sleep /tmp/${name}; /tmp/${name} 600 & echo 00000000:0${bus}:00.0, $!, ${mib} >>/run/gpu-clients; wait`;
+  await shell(b, 'install -m 666 /dev/null /run/gpu-clients');
+  await b.spawn(asUser(run('gnome-shell', 2, 250)));
+  const own = await submit('-w node-b --gres=gpu:1', run('of-job', 2, 9000));
+  await untilOutput(b, 'cat /run/gpu-clients', /9000/);
+  await b.spawn(asUser(run('train', 1, 15_000)));
+  const list = await untilOutput(
+    a,
+    'clusterctl gpu list',
+    /node-b .*unused: ada \(train, PID \d+\) uses it outside SLURM/,
+  );
+  assert.equal(list.match(/outside SLURM/g)?.length, 1, list);
+  await atHome(a, `scancel ${own}`);
+  await untilGres(b, 'gpu:t4:1');
+  assert.equal(await given('-w node-b --gres=gpu:1'), 'node-b 1');
+  await shell(b, 'pkill -x train; pkill -x gnome-shell');
+  await untilGres(b, 'gpu:t4:2');
+  await untilSettled(lab);
 });
 
 test('graphics in the processor are offered only on request, and users can open AMD cards', async () => {

@@ -2,13 +2,14 @@
 import { done, type ServiceMachine } from '../cluster/agent-service.ts';
 import { failures, machineWith, type RecordedCard } from './recorded.ts';
 
-/** Like the real program, it creates the device files if it may. /run/gpu-fault makes it fail. */
+/** Like the real program, it creates the device files if it may. /run/gpu-fault makes it fail, and /run/gpu-clients has its processes. */
 const nvidiaSmi = (rows: readonly string[]) => `#!/bin/sh
 for n in ${[...rows.keys()].join(' ')}; do [ -e /dev/nvidia$n ] || mknod -m 666 /dev/nvidia$n c 195 $n 2>/dev/null; done
 case "$(cat /run/gpu-fault 2>/dev/null) $*" in
   mismatch*) printf '${failures.mismatch.stdout}'; exit ${failures.mismatch.exitCode} ;;
   lost*--id=0000:02:00.0) printf '${rows[1]}' ;;
   lost*) printf '${failures.lost.stdout}'; exit ${failures.lost.exitCode} ;;
+  *compute-apps*) cat /run/gpu-clients 2>/dev/null ;;
   *=name\\ *) printf '${rows.join('')}' | cut -d, -f3 ;;
   *) printf '${rows.join('')}' ;;
 esac
@@ -39,7 +40,7 @@ export async function giveCards(
     await host.writeFile('/usr/bin/nvidia-smi', nvidiaSmi(rows), { mode: 0o755 });
 }
 
-/** The functions of libcuda that `clusterctl gpu test` calls, on ordinary memory. */
+/** The functions of libcuda that `clusterctl doctor test` calls, on ordinary memory. */
 export const libcuda = `#include <stdlib.h>
 #include <string.h>
 int cuInit() { return getenv("CUDA_VISIBLE_DEVICES") ? 0 : 100; }
