@@ -1,11 +1,16 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
+.PHONY: serve demo demo-stop test test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
 NODE := node_modules/.bin/node
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 # "make TARGET NAME=VALUE" also exports NAME to the environment of the commands (GNU make manual, 5.7.2), so no shell parses the value.
+
+# Build a release of this checkout, serve it to this network, and print the line for the first machine. The first run takes about ten minutes.
+# ADDRESS= and PORT= choose how the machines reach this computer.
+serve: node_modules/.installed
+	@$(NODE) deploy/release/serve.ts
 
 # Start a three-machine cluster on this computer. KEEP=1 leaves it running; DEMO_INSTALL=0 refuses to install packages.
 demo: node_modules/.installed

@@ -6,9 +6,10 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+  pages: read
 jobs:
   slurm:
-    if: vars.RELEASE_URL != ''
+    if: github.event.repository.has_pages
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     container: debian:13
@@ -16,6 +17,8 @@ jobs:
       - run: apt-get update && apt-get install --yes ca-certificates curl git make
       - uses: actions/checkout@v4
       - run: git config --global safe.directory "$PWD" && make node_modules/.installed
+      - id: pages
+        uses: actions/configure-pages@v5
       - run: node_modules/.bin/node deploy/slurm/check.ts
         env:
-          URL: ${{ vars.RELEASE_URL }}
+          URL: ${{ steps.pages.outputs.base_url }}

@@ -24,6 +24,8 @@ jobs:
       - uses: actions/setup-go@v5
         with: { go-version: '1.26', cache: false }
       - run: git config --global safe.directory "$PWD" && ln -s "$(go env GOROOT)" /usr/local/go
+      # The container has the runner's kernel, on which Ubuntu 24.04 keeps ordinary users from creating user namespaces.
+      - run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e $f ] || echo 0 >$f
       # Each run saves a new cache, so that an unfinished compilation continues.
       - uses: actions/cache@v4
         with:

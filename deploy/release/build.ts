@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { installLine, needsChecksum } from '../../src/model/install-line.ts';
 import { distributions } from '../image/distributions.ts';
 import { imageNameOf } from '../image/layout.ts';
 import { programTimeoutMs } from '../image/limits.ts';
@@ -39,7 +40,13 @@ const versionsKept = 3;
 const downloadBytesMax = 2 * 2 ** 30;
 
 function releaseSettings(environment: Environment) {
-  setting(environment, 'VERSION', '', /^\d+\.\d+\.\d+$/, 'the version of the release, such as VERSION=1.2.3');
+  setting(
+    environment,
+    'VERSION',
+    '',
+    /^\d+\.\d+\.\d+(~[\d.]+)?$/,
+    'the version of the release, such as VERSION=1.2.3',
+  );
   const address = (name: string, usual: string) =>
     setting(
       environment,
@@ -51,6 +58,7 @@ function releaseSettings(environment: Environment) {
   return {
     ...packageSettings(root, { RELEASE: '1', OUT: 'dist/release', ...environment }),
     url: address('URL', ''),
+    imageUrl: address('IMAGE_URL', environment.URL ?? ''),
     k3sUrl: address('K3S_URL', k3sReleaseUrl),
     apptainerUrl: address('APPTAINER_URL', apptainerReleaseUrl),
     tailscaleUrl: address('TAILSCALE_URL', 'https://pkgs.tailscale.com/stable'),
@@ -66,6 +74,8 @@ function releaseSettings(environment: Environment) {
     ),
     targets: (environment.ARCH ? [environment.ARCH] : Object.keys(architectures)) as ArchitectureName[],
     hasImage: isOn(environment, 'IMAGE', '1'),
+    /** `make serve` says what to do next, and goes on without what it cannot download from GitHub. */
+    isServed: isOn(environment, 'FOR_SERVE'),
     hasSlurm: isOn(environment, 'SLURM', '1'),
     slurmCache: resolve(root, environment.SLURM_CACHE || 'build/slurm'),
   };
@@ -133,6 +143,23 @@ function buildImage(
     cpSync(`${image}.${end}`, join(folder, `cluster-os-${version}.${end}`));
 }
 
+/** Resolves with the checksum of install.sh. */
+function writeInstaller(settings: Settings, signer: Signer, folder: string): Promise<string> {
+  const values = {
+    URL: settings.url,
+    IMAGE_URL: settings.imageUrl,
+    TAILSCALE_URL: settings.tailscaleUrl,
+    KEYS: signer.keyring.toString('base64'),
+  };
+  const script = readFileSync(join(root, 'deploy/release/install.sh'), 'utf8');
+  const file = join(folder, 'install.sh');
+  writeFileSync(
+    file,
+    script.replace(/@([A-Z_]+)@/g, (_, name: keyof typeof values) => values[name]),
+  );
+  return sumOf(file);
+}
+
 async function buildRelease(settings: Settings, signer: Signer, folder: string, work: string): Promise<void> {
   const { version, url, tailscaleUrl } = settings;
   const earlier = await earlierPackages(settings, signer);
@@ -148,16 +175,26 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
   const tailscale = settings.hasImage ? downloadTailscale(`${tailscaleUrl}/debian`, suite, work) : undefined;
   const sources = settings.hasSlurm ? downloadSources(work) : undefined;
   const hasApptainer = settings.hasImage || settings.targets.includes(apptainerArchitecture);
-  const apptainer = hasApptainer && (await make(apptainerPackage(settings.apptainerUrl, work)));
+  const unlessServed = (name: string) => (error: unknown) => {
+    if (!settings.isServed || !(error instanceof BuildError)) throw error;
+    console.log(`warning: going on without ${name}: ${error.message}`);
+  };
+  const apptainer =
+    hasApptainer &&
+    (await Promise.try(apptainerPackage, settings.apptainerUrl, work).then(make, unlessServed('Apptainer')));
   for (const architecture of settings.targets) {
-    await make(k3sPackage(await downloadK3s(settings.k3sUrl, architecture, work), architecture));
+    await downloadK3s(settings.k3sUrl, architecture, work).then(
+      program => make(k3sPackage(program, architecture)),
+      unlessServed('k3s'),
+    );
     await make(await uvPackage(architecture, join(root, 'build/uv')));
     await make(resticPackage(architecture, work));
     if (sources) await make(await slurmPackage(sources, architecture, settings.slurmCache));
   }
   for (const [name, file] of sources ? publishedSources(sources) : []) cpSync(file, join(folder, name));
   for (const architecture of settings.targets) await buildPackages({ ...settings, architecture, out: pool });
-  const keyring = await make(ownKeyring({ version, url: `${url}/apt`, keys: signer.keyring }));
+  const scriptSum = await writeInstaller(settings, signer, folder);
+  const keyring = await make(ownKeyring({ version, url: `${url}/apt`, keys: signer.keyring }, scriptSum));
   if (tailscale) {
     const second = await make(
       tailscaleKeyring({ version, url: `${tailscaleUrl}/debian`, keys: tailscale.keys }, suite),
@@ -171,12 +208,6 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
   for (const name of earlier) cpSync(join(settings.out, name), join(folder, name));
   removeOldVersions(folder);
   await step('apt repository', () => indexRepository(join(folder, 'apt'), signer));
-  const values = { URL: url, TAILSCALE_URL: tailscaleUrl, KEYS: signer.keyring.toString('base64') };
-  const script = readFileSync(join(root, 'deploy/release/install.sh'), 'utf8');
-  writeFileSync(
-    join(folder, 'install.sh'),
-    script.replace(/@([A-Z_]+)@/g, (_, name: keyof typeof values) => values[name]),
-  );
   writeFileSync(join(folder, 'clusteros.gpg'), signer.keyring);
   const files = globSync(['*.*', 'apt/pool/*', 'source/*/*'], { cwd: folder }).sort();
   writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', files, { cwd: folder }));
@@ -193,8 +224,6 @@ await endWithBuildError(async () => {
     curl: 'curl',
     readelf: 'binutils',
   });
-  if (!url.startsWith('https:'))
-    warn('URL does not use https, so anyone on the network can replace install.sh.');
   if (!settings.hasSlurm) warn('With SLURM=0, only machines with the same release can form a cluster.');
   using signer = new Signer(settings.signingKey);
   // The web server must be able to read the files.
@@ -213,8 +242,10 @@ await endWithBuildError(async () => {
   } finally {
     for (const folder of [work, fresh]) rmSync(folder, { recursive: true, force: true });
   }
+  if (settings.isServed) return;
   console.log(
     `Created release ${version} in ${out}. Serve this folder at ${url}, and then run on a new machine:`,
   );
-  console.log(`curl -fsSL ${url}/install.sh | sh -s init`);
+  const sha256 = needsChecksum(url) ? await sumOf(join(out, 'install.sh')) : undefined;
+  console.log(installLine({ url, sha256 }, 'init'));
 });

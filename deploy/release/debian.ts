@@ -9,10 +9,13 @@ import type { Package } from '../package/deb.ts';
 import { privateApt } from '../package/private-apt.ts';
 import { BuildError, requirePrograms, run } from '../package/tools.ts';
 
+/** Debian's public archive keys. Ubuntu does not install them, and its package of them lacks those of later releases. */
+export const debianKeys = join(import.meta.dirname, 'debian-keys.asc');
+
 /** Returns an apt-get for Debian's packages (`deb`) or sources (`deb-src`). @throws BuildError */
 export function debianApt(type: 'deb' | 'deb-src', architecture: ArchitectureName, cwd: string) {
   const { mirror, security, suite } = distributions.debian;
-  const start = `${type} [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]`;
+  const start = `${type} [signed-by=${debianKeys}]`;
   const sources = [`${start} ${mirror} ${suite} main`, `${start} ${security} ${suite}-security main`];
   return privateApt(cwd, sources, architecture);
 }

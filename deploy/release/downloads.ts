@@ -8,7 +8,7 @@ import { sumOf } from '../package/sums.ts';
 import { BuildError, run } from '../package/tools.ts';
 
 export const curl = (url: string, ...args: readonly string[]) =>
-  run('curl', [url, '--fail', '--silent', '--show-error', '--location', ...args]);
+  run('curl', [url, '--fail', '--silent', '--show-error', '--location', '--connect-timeout', '20', ...args]);
 
 /** Returns the path of the k3s program. @param url the folder of a k3s release @throws BuildError */
 export async function downloadK3s(

@@ -5,6 +5,7 @@
 set -eu
 
 url='@URL@'
+image_url='@IMAGE_URL@'
 tailscale_url='@TAILSCALE_URL@'
 # The public keys that sign this release, in base64.
 keys='@KEYS@'
@@ -65,7 +66,7 @@ download_image() {
     fail 'the checksums are not signed with the key of ClusterOS' "tell the owner of $url"
   grep -E '  cluster-os-[0-9.]+\.raw\.gz$' "$work/SHA256SUMS" >"$work/sum" || fail 'this release has no image' 'build one with "make image"'
   image=$(cut -d ' ' -f 3 "$work/sum")
-  curl -fL --progress-bar -o "$work/$image" "$url/$image"
+  curl -fL --progress-bar -o "$work/$image" "$image_url/$image"
   (cd "$work" && sha256sum -c sum >/dev/null 2>&1) || fail "$image does not match its signed checksum" 'run the same line again'
   mv -T "$work/$image" "./$image"
   say "Downloaded and verified $image. Write it to a stick, and then run \"clusterctl invite stick --help\"."

@@ -1,6 +1,7 @@
 // The packages that only a release has: k3s, and the apt sources with their keys.
 import { readFileSync } from 'node:fs';
-import { releaseSourceFile } from '../../src/agent/handlers/invite.ts';
+import { sourceText } from '../../src/integrations/apt/release.ts';
+import { releaseFiles } from '../../src/model/install-line.ts';
 import { maintainer } from '../package/clusteros.ts';
 import type { Package } from '../package/deb.ts';
 
@@ -48,7 +49,7 @@ function keyringPackage(name: string, { version, url, keys }: Source, file: stri
       { path: keyring, text: keys },
       {
         path: file,
-        text: `Types: deb\nURIs: ${url}\nSuites: ${suite}\nComponents: main\nSigned-By: ${keyring}\n`,
+        text: sourceText(url, suite, keyring),
         isSetting: true,
       },
     ],
@@ -56,8 +57,11 @@ function keyringPackage(name: string, { version, url, keys }: Source, file: stri
   };
 }
 
-export const ownKeyring = (source: Source) =>
-  keyringPackage('clusteros-archive-keyring', source, releaseSourceFile, 'stable');
+/** @param scriptSum the checksum of install.sh, for invitations while the release's server is off */
+export function ownKeyring(source: Source, scriptSum: string): Package {
+  const deb = keyringPackage('clusteros-archive-keyring', source, releaseFiles.source, 'stable');
+  return { ...deb, entries: [...deb.entries, { path: releaseFiles.scriptSum, text: `${scriptSum}\n` }] };
+}
 
 /** For the image, which is built without access to the network. */
 export const tailscaleKeyring = (source: Source, suite: string) =>

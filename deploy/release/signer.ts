@@ -1,6 +1,6 @@
 // Signs files with GnuPG, in a home folder of its own.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BuildError, run } from '../package/tools.ts';
@@ -47,4 +47,17 @@ export class Signer {
     run('gpgconf', ['--homedir', this.#home, '--kill', 'all']);
     rmSync(this.#home, { recursive: true, force: true });
   }
+}
+
+/** Creates a secret key without a passphrase in the new file `path`. @throws BuildError */
+export function createKey(path: string): string {
+  using home = mkdtempDisposableSync(join(tmpdir(), 'clusteros-gnupg-'));
+  const gpg = (...args: readonly string[]) => run('gpg', ['--batch', '--homedir', home.path, ...args]);
+  try {
+    gpg('--passphrase', '', '--quick-generate-key', 'ClusterOS releases', 'ed25519', 'sign', 'never');
+    writeFileSync(path, gpg('--armor', '--export-secret-keys'), { mode: 0o600, flag: 'wx', flush: true });
+  } finally {
+    run('gpgconf', ['--homedir', home.path, '--kill', 'all']);
+  }
+  return path;
 }

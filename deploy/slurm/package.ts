@@ -3,17 +3,21 @@ import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import {
+  chmodSync,
   closeSync,
   existsSync,
   lstatSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   openSync,
   readFileSync,
   readlinkSync,
   renameSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { slurmPackages } from '../../src/model/releases.ts';
 import { namespaceFlags } from '../image/base.ts';
@@ -24,6 +28,7 @@ import { maintainer } from '../package/clusteros.ts';
 import type { Entry, Package } from '../package/deb.ts';
 import { pathsIn } from '../package/folders.ts';
 import { BuildError, requirePrograms } from '../package/tools.ts';
+import { debianKeys } from '../release/debian.ts';
 import type { Sources } from './sources.ts';
 
 /** Programs that are built on Debian 11 run on every later release. */
@@ -55,7 +60,12 @@ function baseMirror(): string {
   return isThere ? mirror : 'http://archive.debian.org/debian';
 }
 
-function bootstrapArguments({ files }: Sources, architecture: ArchitectureName, out: string): string[] {
+function bootstrapArguments(
+  { files }: Sources,
+  architecture: ArchitectureName,
+  out: string,
+  keys: string,
+): string[] {
   const packages = [
     ...buildTools,
     ...(architecture === ownArchitecture ? [] : [`crossbuild-essential-${architecture}`]),
@@ -72,7 +82,7 @@ function bootstrapArguments({ files }: Sources, architecture: ArchitectureName, 
     `--customize-hook=sync-out /build/files '${out}'`,
     base,
     '-',
-    baseMirror(),
+    `deb [signed-by=${keys}] ${baseMirror()} ${base} main`,
   ];
 }
 
@@ -86,10 +96,15 @@ async function compile(sources: Sources, architecture: ArchitectureName, kept: s
   const key = createHash('sha256').update(recipe.join()).digest('hex').slice(0, 12);
   const home = join(kept, `slurm-${key}-${architecture}`);
   if (existsSync(home)) return home;
-  requirePrograms({ mmdebstrap: 'mmdebstrap' });
+  requirePrograms({ mmdebstrap: 'mmdebstrap', mount: 'mount' });
   mkdirSync(kept, { recursive: true });
   const [out, log] = [mkdtempSync(`${home}-`), `${home}.log`];
-  const command = ['mmdebstrap', ...bootstrapArguments(sources, architecture, out)];
+  // apt verifies as another user, who may not be able to read the checkout.
+  using shared = mkdtempDisposableSync(join(tmpdir(), 'clusteros-keys-'));
+  const keys = join(shared.path, 'debian.asc');
+  writeFileSync(keys, readFileSync(debianKeys), { mode: 0o644 });
+  chmodSync(shared.path, 0o755);
+  const command = ['mmdebstrap', ...bootstrapArguments(sources, architecture, out, keys)];
   // mmdebstrap creates its own namespaces only for an ordinary user.
   const [program = '', ...args] =
     process.getuid?.() === 0 ? ['unshare', ...namespaceFlags, ...command] : command;

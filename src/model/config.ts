@@ -41,6 +41,7 @@ export const configShape = z.strictObject({
   packages: packagesShape.shape.packages,
   aptSources: packagesShape.shape.sources,
   gpuDrivers: packagesShape.shape.gpuDrivers,
+  release: packagesShape.shape.release,
   members: membersShape.default({}).describe('The tags of each member, by its name.'),
   slurm: slurmShape.prefault({}).describe('Partitions, accounting and other settings of SLURM.'),
   k3s: k3sFields
@@ -76,6 +77,7 @@ const fields: Partial<Record<keyof ClusterConfig, readonly [Section, string]>> =
   packages: ['packages', 'packages'],
   aptSources: ['packages', 'sources'],
   gpuDrivers: ['packages', 'gpuDrivers'],
+  release: ['packages', 'release'],
   shares: ['shares', 'rules'],
   access: ['access', 'entries'],
 };

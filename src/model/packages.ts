@@ -50,10 +50,21 @@ export const packagesShape = z.strictObject({
     })
     .optional()
     .describe('If set, each member installs the drivers for its GPUs.'),
+  release: z
+    .strictObject({
+      url: z
+        .string()
+        .regex(/^https?:\/\/[\w:/.~%-]*[\w~%-]$/, 'must be an address such as https://example.org/clusteros')
+        .describe('Address of the release.'),
+      key: source.shape.key.describe('Its file `clusteros.gpg`, in base64.'),
+    })
+    .optional()
+    .describe('If set, the members get ClusterOS from this release. `clusterctl upgrade source` sets it.'),
 });
 
 export type PackageSettings = z.infer<typeof packagesShape>;
 export type Entry = z.infer<typeof entry>;
+export type ReleaseSource = NonNullable<PackageSettings['release']>;
 export type Source = z.infer<typeof source>;
 
 export function settingsFrom(value: unknown): PackageSettings | { readonly refused: string } {

@@ -96,6 +96,7 @@ export const runBy = {
     'Without Tailscale',
     'curl -fsSL RELEASE_URL/install.sh | sh -s image',
   ],
+  'faults/fleet/serve.test.ts': ['Change the release'],
   'faults/fleet/releases.test.ts': [
     'Rename a machine',
     'systemctl restart node-agent',

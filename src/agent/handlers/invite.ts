@@ -1,17 +1,22 @@
 // Creates invitations, and tells an invited machine what it must check before it joins.
 
 import { z } from 'zod';
-import { textOrEmpty } from '../../host/file-text.ts';
+import { remotePort } from '../../api/limits.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { installScriptOf } from '../../integrations/apt/release.ts';
+import { apiPort } from '../../integrations/k3s/names.ts';
+import { nodePorts } from '../../integrations/nftables/ruleset.ts';
 import { controllerNode, ownNode, slurmUidOf } from '../../integrations/slurm/plan/candidates.ts';
 import { releaseOf, versionOf } from '../../integrations/slurm/plan/versions.ts';
+import { grantsFor } from '../../integrations/tailscale/grants.ts';
 import { isHere } from '../../model/drains.ts';
 import { settingsIn as homeSettingsIn } from '../../model/home.ts';
+import { installLine } from '../../model/install-line.ts';
 import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
 import { settingsIn as packageSettingsIn } from '../../model/packages.ts';
 import { mpiPackages } from '../../model/releases.ts';
-import { settingsOf as slurmSettingsOf } from '../../model/slurm.ts';
+import { settingsOf as slurmSettingsOf, wantsAccounting } from '../../model/slurm.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { ticketPrefix } from '../identity/cluster-key.ts';
@@ -19,10 +24,9 @@ import { type ClusterFacts, invitationText } from '../identity/invitation.ts';
 import type { KeyHandlers } from '../peers/key-exchange.ts';
 import { KeyRefusal } from '../peers/key-exchange.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
+import { rejected } from '../request/refusal.ts';
 import { checkTicket, createTicket } from './cluster-key.ts';
 
-/** The apt source that the package clusteros-archive-keyring installs. */
-export const releaseSourceFile = '/etc/apt/sources.list.d/clusteros.sources';
 const peersMax = 3;
 /** Keeps the line short enough for a terminal. The machine gets the other users when it reaches a member. */
 const invitedUsersMax = 60;
@@ -49,7 +53,7 @@ function factsOf(view: ClusterView): ClusterFacts {
     hasKubernetes: view.assignments.some(({ service }) => service === 'k3s'),
     extras: {
       storage: homeSettingsIn(view)?.storage ?? 'none',
-      hasAccounting: slurmSettingsOf(view.settings.slurm).accounting.enabled,
+      hasAccounting: wantsAccounting(slurmSettingsOf(view.settings.slurm)),
       hasMpi: mpiPackages.every(name => packageSettingsIn(view)?.packages.some(each => each.name === name)),
     },
   };
@@ -82,10 +86,16 @@ export const invite: Handler<'Invite'> = async (admin, request) => {
       reserved: facts.reserved?.slice(0, invitedUsersMax),
     },
   });
-  const [, url] = /^URIs: ([\w:/.~%-]+)\/apt$/m.exec(await textOrEmpty(host, releaseSourceFile)) ?? [];
-  const variable = `CLUSTER_TICKET=${invitation}`;
-  const line = url ? `curl -fsSL ${url}/install.sh | ${variable} sh -s join` : `${variable} clusterctl join`;
+  const script = await installScriptOf(host);
+  const variable = `CLUSTER_TICKET=${invitation} `;
+  const line = script ? installLine(script, 'join', variable) : `${variable}clusterctl join`;
   return { invitation, line, untilMs };
+};
+
+export const tailnetGrants: Handler<'GetTailnetGrants'> = async ({ agent, tailnetTag }) => {
+  if (tailnetTag === undefined) throw rejected('no-tailnet', 'this cluster does not use Tailscale');
+  const ips = agent.view().nodes.flatMap(({ ip }) => ip || []);
+  return { grants: grantsFor([tailnetTag, ...ips.toSorted()], [22, remotePort, apiPort, nodePorts]) };
 };
 
 /** Describes the cluster to a machine with a valid ticket, without spending the ticket. */

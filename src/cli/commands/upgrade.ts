@@ -5,11 +5,14 @@ import type { PackageChange__Output } from '../../api/gen/clusteros/v1/PackageCh
 import type { UpgradeMember__Output } from '../../api/gen/clusteros/v1/UpgradeMember.ts';
 import type { UpgradeStatus__Output } from '../../api/gen/clusteros/v1/UpgradeStatus.ts';
 import { countText, listed } from '../../api/text.ts';
-import { exitCode } from '../exit.ts';
+import { needsChecksum, releaseFiles } from '../../model/install-line.ts';
+import { downloadKey } from '../download.ts';
+import { CliError, exitCode } from '../exit.ts';
+import { readInput } from '../files.ts';
 import { detailFormats, isTable, print, tableText } from '../output.ts';
 import { untilDone, withProgress } from '../progress.ts';
-import { changeConfig } from '../settings.ts';
-import { confirm, note, plain } from '../shell.ts';
+import { type ChangeFlags, changeConfig } from '../settings.ts';
+import { confirm, hint, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
 const examples = `Examples:
@@ -51,6 +54,16 @@ export function addUpgrade(program: Verb): void {
   noun
     .verb('status', 'Show the step of each member in the latest upgrade.', detailFormats)
     .run(async session => show(session, (await session.client.getStatus()).upgrade));
+  noun
+    .verb('source', 'Get ClusterOS from another release from now on.', detailFormats, planTimeoutMs)
+    .argument('<URL>', 'address of the release')
+    .option(
+      '--key <FILE>',
+      "its clusteros.gpg (default: download it by https, or keep this machine's keys for http)",
+    )
+    .option('--dry-run', 'check and show the change, without applying it', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(useSource);
   for (const [name, state, about] of [
     ['pause', 'paused', 'Begin no further member. A member that is installing finishes.'],
     ['resume', 'running', 'Continue a paused upgrade, or try a failed member again.'],
@@ -63,6 +76,25 @@ export function addUpgrade(program: Verb): void {
     noun
       .verb(name, about, detailFormats)
       .run(async session => show(session, await session.client.steerUpgrade({ state })));
+}
+
+async function useSource(
+  session: Session,
+  flags: ChangeFlags & { key?: string },
+  given: string,
+): Promise<number> {
+  const url = given.replace(/(\/install\.sh|\/+)$/, '');
+  const file = flags.key ?? (needsChecksum(url) ? releaseFiles.keyring : undefined);
+  const key = await (file === undefined
+    ? downloadKey(session.shell, `${url}/clusteros.gpg`).catch(({ message }) => {
+        const fix = 'check the address, or use --key FILE';
+        throw new CliError(exitCode.failed, `cannot download the key of ${url} (${message})`, fix);
+      })
+    : readInput(file));
+  const code = await changeConfig(session, flags, () => ({ release: { url, key: key.toString('base64') } }));
+  if (code === exitCode.done && !flags.dryRun)
+    hint(session.shell, 'run "clusterctl upgrade" to install its packages');
+  return code;
 }
 
 async function show(session: Session, status: UpgradeStatus__Output | null): Promise<number> {

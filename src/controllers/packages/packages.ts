@@ -3,6 +3,7 @@
 import { Backoff } from '../../host/backoff.ts';
 import { dpkgMark } from '../../integrations/apt/apt.ts';
 import { Installer } from '../../integrations/apt/install.ts';
+import { useRelease } from '../../integrations/apt/release.ts';
 import { matchSources } from '../../integrations/apt/sources.ts';
 import { counted } from '../../model/counted.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
@@ -95,6 +96,7 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
       const apply = async () => {
         if (!settings)
           return ['the package list was written by a newer version of ClusterOS: upgrade this member'];
+        if (settings.release) await useRelease(host, settings.release, `${configDir}/release.json`);
         const {
           sources = [],
           packages = [],

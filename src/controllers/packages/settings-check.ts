@@ -5,7 +5,14 @@ import { partOf } from '../../integrations/apt/guarded.ts';
 import { missingOn, namesOn, planInstall } from '../../integrations/apt/install.ts';
 import { sourceProblem } from '../../integrations/apt/sources.ts';
 import { isHere } from '../../model/drains.ts';
-import { type Entry, namesFor, packagesShape, settingsFrom, settingsIn } from '../../model/packages.ts';
+import {
+  type Entry,
+  namesFor,
+  packagesShape,
+  type ReleaseSource,
+  settingsFrom,
+  settingsIn,
+} from '../../model/packages.ts';
 import type { AnswerTo, RequestOf } from '../../model/requests.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import { placeOf } from '../../model/tags.ts';
@@ -58,6 +65,17 @@ async function refusalOf(
   return (objection ?? (answers.some(({ reason }) => reason === '') ? undefined : answers[0]))?.text ?? '';
 }
 
+async function releaseProblem(host: Host, { url, key }: ReleaseSource): Promise<string> {
+  if (Buffer.from(key, 'base64').includes('-----BEGIN PGP')) return 'use its file clusteros.gpg as the key';
+  return sourceProblem(host, {
+    name: 'release',
+    url: `${url}/apt`,
+    suite: 'stable',
+    components: ['main'],
+    key,
+  });
+}
+
 const without = <Item>(items: readonly Item[], others: readonly Item[]) =>
   items.filter(item => !others.some(other => JSON.stringify(other) === JSON.stringify(item)));
 
@@ -86,6 +104,11 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
       (await sourceProblem(host, { name: 'nvidia', url: `${url}/x86_64`, suite: './', components: [], key }));
     if (problem)
       return { refused: `cannot use NVIDIA's repository with this key: ${problem}`, path: ['gpuDrivers'] };
+    const release =
+      JSON.stringify(before.release) === JSON.stringify(after.release) ? undefined : after.release;
+    const unusable = release && (await releaseProblem(host, release));
+    if (unusable)
+      return { refused: `cannot use the release at ${release.url}: ${unusable}`, path: ['release'] };
     // A backup brings packages together with their sources, which no member has yet.
     const refused = newSources.length > 0 ? '' : await refusalOf(view, counterparts, added);
     const culprit = added.find(({ name }) => refused.split(/[\s",:]+/).includes(name));
@@ -95,6 +118,7 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
       ...(changesDrivers
         ? [url ? 'install a driver on each member whose GPUs have none' : 'stop installing GPU drivers']
         : []),
+      ...(release ? [`get ClusterOS from ${release.url}`] : []),
       ...without(before.sources, after.sources).map(({ name }) => `remove the apt source ${name}`),
       ...newSources.map(({ name, url }) => `add the apt source ${name} (${url})`),
       ...without(before.packages, after.packages).map(each =>
@@ -107,6 +131,7 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
     const removed = without(before.packages, after.packages).map(({ name }) => name);
     const disruptions = [
       ...(removed.length > 0 ? [`remove ${removed.join(', ')} from the package list`] : []),
+      ...(release ? [`let the owner of ${release.url} run programs as root on all members`] : []),
       ...newSources.map(
         ({ name }) => `let the owner of the apt source ${name} run programs as root on all members`,
       ),

@@ -4,14 +4,14 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { indexRepository } from '../../../deploy/release/repository.ts';
-import { Signer } from '../../../deploy/release/signer.ts';
+import { createKey, Signer } from '../../../deploy/release/signer.ts';
 import { shell } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { assertJobOnAll, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
-import { createKey, missingForFleet } from '../../harness/release/site.ts';
+import { missingForFleet } from '../../harness/release/site.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForFleet());
@@ -127,7 +127,7 @@ test('a spent, expired or incomplete ticket gets a clear error', async () => {
   const expiring = await invite('--ttl 1s');
   await assertRefused(server, spentLine, /another machine has already used the ticket/, /clusterctl invite/);
   await assertRefused(server, `sleep 1; ${expiring}`, /the ticket has expired/);
-  await assertRefused(server, spentLine.replace(/.{5} sh/, ' sh'), /missing or incomplete/);
+  await assertRefused(server, spentLine.replace(/.{5} sh \$f/, ' sh $f'), /missing or incomplete/);
 });
 
 test('all failed checks are reported at once, and leave the machine as it was', async () => {

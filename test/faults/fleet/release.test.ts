@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createKey } from '../../../deploy/release/signer.ts';
 import { must } from '../../harness/command.ts';
 import { missingForBuild } from '../../harness/package/requirements.ts';
-import { createKey, missingForFleet, Site } from '../../harness/release/site.ts';
+import { missingForFleet, Site } from '../../harness/release/site.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 testUnless(missingForFleet() ?? missingForBuild('arm64'))(

@@ -1,6 +1,5 @@
 // Three machines without any of our dependencies, and a fourth that serves a release.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { storagePackages } from '../../../src/model/home.ts';
 import { accountingPackages, mpiPackages } from '../../../src/model/releases.ts';
 import { sharedPath, shell } from '../cluster/cluster.ts';
@@ -32,12 +31,17 @@ export interface CleanOptions {
   readonly ownSlurm?: boolean;
   /** Whether its Apptainer can run containers. */
   readonly realApptainer?: boolean;
+  /** If false, the site has only Debian's packages, and `initLine` is empty. */
+  readonly hasRelease?: boolean;
 }
 
 /** Ubuntu 26.04 has about the libraries of forky, and uses the coreutils and the sudo that are written in Rust. */
 const asUbuntu = `for name in $(coreutils --list); do ln -s /usr/bin/coreutils "/usr/local/bin/$name"; done
 ln -s /usr/bin/sudo-rs /usr/local/bin/sudo
 printf 'ID=ubuntu\\nID_LIKE=debian\\nVERSION_ID="26.04"\\nVERSION_CODENAME=resolute\\nUBUNTU_CODENAME=resolute\\n' >/usr/lib/os-release`;
+
+/** The line for the first machine in the output of `make release` or `make serve`. */
+export const lineIn = (output: string) => /^f=.* init$/m.exec(output)?.[0] ?? '';
 
 export async function startCleanMachines(options: CleanOptions = {}) {
   const { suites: given = ['trixie', 'trixie', 'trixie'], packages = [], ownSlurm = false } = options;
@@ -58,15 +62,17 @@ export async function startCleanMachines(options: CleanOptions = {}) {
   const [a, b, c, server] = lab.hosts as [Host, Host, Host, Host];
   const site = new Site(server.ip);
   for (const [path, debs] of pools) site.publish(path, debs);
-  site.release({ VERSION: '0.3.0', SLURM: ownSlurm ? '1' : '0' }, options.realApptainer);
+  const built =
+    options.hasRelease === false
+      ? ''
+      : site.release({ VERSION: '0.3.0', SLURM: ownSlurm ? '1' : '0' }, options.realApptainer);
   for (const [at, host] of lab.hosts.entries()) {
     await untilBooted(host);
     site.useAsMirror(host, pathOf(suites[at]));
     if (suites[at] === 'forky') await shell(host, asUbuntu);
   }
   await site.serve(server);
-  const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
-  const initLine = (/curl .* init$/m.exec(readme)?.[0] ?? '').replace('RELEASE_URL', `${site.url}/release`);
+  const initLine = lineIn(built);
   return { lab, site, a, b, c, server, initLine };
 }
 

@@ -19,7 +19,7 @@ import { basename, join } from 'node:path';
 import { architectures, ownArchitecture } from '../../../deploy/package/architectures.ts';
 import { makeDeb, type Package } from '../../../deploy/package/deb.ts';
 import { indexRepository } from '../../../deploy/release/repository.ts';
-import { Signer } from '../../../deploy/release/signer.ts';
+import { createKey, Signer } from '../../../deploy/release/signer.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { missingForSoak, shell } from '../cluster/cluster.ts';
 import { installPackage } from '../cluster/installed-package.ts';
@@ -36,14 +36,6 @@ export const missingForFleet = () =>
   missingForSoak() ?? missingFor({ gpg: 'gnupg', 'apt-ftparchive': 'apt-utils', python3: 'python3' });
 
 const sha256 = (content: string | Buffer) => createHash('sha256').update(content).digest('hex');
-
-/** Creates a signing key in the file `path`. */
-export function createKey(path: string): string {
-  const GNUPGHOME = mkdtempSync(join(tmpdir(), 'gnupg-'));
-  const script = `gpg --batch --passphrase '' --quick-generate-key test ed25519 sign never; gpg --armor --export-secret-keys >"$0"; gpgconf --kill all; rm -rf "$GNUPGHOME"`;
-  must('sh', ['-ec', script, path], { env: { GNUPGHOME } });
-  return path;
-}
 
 export class Site {
   readonly folder = mkdtempSync(join(tmpdir(), 'clusteros-site-'));
@@ -74,8 +66,8 @@ export class Site {
     rmSync(this.folder, { recursive: true });
   }
 
-  /** Runs the build of `make release`. k3s is only the header of a program. */
-  release(settings: Readonly<Record<string, string>>, hasRealApptainer = false): string {
+  /** Returns the settings with which a build takes stand-ins in place of its downloads from GitHub. k3s is only the header of a program. */
+  standIns(hasRealApptainer = false) {
     publishApptainer(this.folder, hasRealApptainer);
     for (const [name, { elfMachine }] of Object.entries(architectures)) {
       const [file, head] = [
@@ -86,17 +78,24 @@ export class Site {
       writeFileSync(join(this.folder, file), head);
       writeFileSync(join(this.folder, `sha256sum-${name}.txt`), `${sha256(head)}  ${file}\n`);
     }
-    const env = {
-      URL: `${this.url}/release`,
-      OUT: join(this.folder, 'release'),
-      SIGNING_KEY: this.keyFile,
+    return {
       K3S_URL: `file://${this.folder}`,
       APPTAINER_URL: `file://${this.folder}`,
       TAILSCALE_URL: `${this.url}/tailscale`,
+      SLURM_CACHE: join(cacheFolder, 'slurm'),
+    };
+  }
+
+  /** Runs the build of `make release`. */
+  release(settings: Readonly<Record<string, string>>, hasRealApptainer = false): string {
+    const env = {
+      ...this.standIns(hasRealApptainer),
+      URL: `${this.url}/release`,
+      OUT: join(this.folder, 'release'),
+      SIGNING_KEY: this.keyFile,
       ARCH: ownArchitecture,
       IMAGE: '0',
       SLURM: '0',
-      SLURM_CACHE: join(cacheFolder, 'slurm'),
       RELEASE: '0',
       ...settings,
     };
