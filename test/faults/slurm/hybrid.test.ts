@@ -12,14 +12,14 @@ journey()('ClusterOS and SLURM count the same cores, and jobs get the fast ones'
   await asRoot(
     host,
     `mount --bind /opt/cpu /sys/devices/system/cpu; mount --bind /opt/cpuinfo /proc/cpuinfo
-systemctl set-environment HWLOC_XMLFILE=/opt/topology.xml
-clusterctl init --no-tailscale --no-shared-homes --no-accounting --no-mpi`,
+systemctl set-environment HWLOC_XMLFILE=/opt/topology.xml`,
   );
   assert.match(
     await asRoot(host, 'HWLOC_XMLFILE=/opt/topology.xml slurmd -C'),
     /CPUs=12 /,
     'slurmd does not see the kinds',
   );
+  await asRoot(host, 'clusterctl init --no-tailscale --no-shared-homes --no-accounting --no-mpi');
   assert.match(await asRoot(host, 'clusterctl member show node-a'), /jobs: 14 cores/);
   assert.match(await asRoot(host, 'scontrol show node node-a'), /CPUEfctv=14 CPUTot=14 /);
   await asRoot(host, 'clusterctl member tag node-a kind=workstation');

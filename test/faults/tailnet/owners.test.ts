@@ -96,6 +96,7 @@ step('it then joins as it is, and the setup names the relay', async () => {
 step('the relay and a key that expires soon reach the status, the doctor and a notification', async () => {
   const { a, b, c, server } = world;
   const hook = `require('http').createServer((q, r) => q.on('data', d => console.log(String(d))).on('end', () => r.end())).listen(9000)`;
+  await succeeds(server, 'apt-get install --yes libatomic1 </dev/null');
   const listener = await server.spawn(['/opt/clusteros/node_modules/.bin/node', '-e', hook]);
   await untilOutput(a, `curl -s -w '%{http_code}' ${server.ip}:9000`, /200/);
   await asRoot(a, `echo http://${server.ip}:9000/ | clusterctl cluster notify set`);
@@ -122,9 +123,10 @@ step("a program on a member does not get its owner's role, but her laptop does",
   assert.match(await asRoot(c, me), /"name":"a user on node-c".*"role":"viewer"/);
   const { exitCode, text } = await attempt(
     c,
-    `clusterctl --endpoint tcp:${await ipOf(b)} member drain node-a`,
+    `clusterctl cluster add lab ${await ipOf(b)} && clusterctl member drain node-a --cluster lab`,
   );
   assert.equal(exitCode, 4, text);
+  assert.match(text, /a user on node-c has the viewer role/);
 });
 
 step('the machine boots while the tailnet is away, and returns to the cluster with it', async () => {

@@ -11,11 +11,14 @@ import { buildTimeoutMs } from './limits.ts';
 
 const folder = join(cacheFolder, 'tailnet');
 
-/** Features that the tests do not need and that take a long time to compile (tailscale.com/feature/featuretags). */
+/**
+ * Features that the tests do not need and that take a long time to compile (tailscale.com/feature/featuretags). Without netstack, tailscaled
+ * would panic when its policy rejects a connection.
+ */
 const omitted = [
   'acme appconnectors aws bird captiveportal capture clientupdate cloud completion completion_scripts conn25 desktop_sessions',
-  'doctor drive flashappliance gro identityfederation kube netstack networkmanager outboundproxy portlist qrcodes relayserver',
-  'serve ssh synology systray taildrop tap tpm useproxy wakeonlan webbrowser webclient',
+  'doctor drive flashappliance gro identityfederation kube networkmanager outboundproxy portlist qrcodes relayserver',
+  'serve synology systray taildrop tap tpm useproxy wakeonlan webbrowser webclient',
 ].flatMap(line => line.split(' '));
 
 interface Source {
