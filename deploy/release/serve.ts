@@ -23,7 +23,7 @@ import { addressTowards } from '../../src/setup/contact.ts';
 import { ownArchitecture } from '../package/architectures.ts';
 import { type Environment, setting } from '../package/settings.ts';
 import { sumOf } from '../package/sums.ts';
-import { BuildError, endWithBuildError, requirePrograms, run, warn } from '../package/tools.ts';
+import { BuildError, endWithBuildError, requirePrograms, warn } from '../package/tools.ts';
 import { apptainerArchitecture, apptainerReleaseUrl } from './apptainer.ts';
 import { k3sReleaseUrl } from './packages.ts';
 import { createKey } from './signer.ts';
@@ -56,10 +56,10 @@ function fingerprintOf({ url, key }: Settings): string {
   const hash = createHash('sha256')
     .update(`${url} ${process.env.SLURM ?? ''}`)
     .update(readFileSync(key));
-  const names = run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test'], {
+  // git would refuse a checkout that belongs to another user than root.
+  for (const name of globSync(['{bin,deploy,docs,examples,proto,src}/**', '*.{json,md}'], {
     cwd: root,
-  });
-  for (const name of names.split('\0'))
+  }).sort())
     if (lstatSync(join(root, name), { throwIfNoEntry: false })?.isFile())
       hash.update(`${name}\0`).update(readFileSync(join(root, name)));
   return hash.digest('hex');
@@ -98,7 +98,15 @@ async function build(settings: Settings): Promise<void> {
   const { url, out, key } = settings;
   const fingerprint = fingerprintOf(settings);
   console.log('Building a release. The first time, this compiles SLURM, which takes about ten minutes.');
-  const chosen = { VERSION: nextVersion(), URL: url, OUT: out, SIGNING_KEY: key, ARCH: ownArchitecture };
+  const SOURCE_DATE_EPOCH = String(Math.floor(Date.now() / 1000));
+  const chosen = {
+    SOURCE_DATE_EPOCH,
+    VERSION: nextVersion(),
+    URL: url,
+    OUT: out,
+    SIGNING_KEY: key,
+    ARCH: ownArchitecture,
+  };
   const child = spawn(process.execPath, [join(import.meta.dirname, 'build.ts')], {
     env: { ...process.env, ...chosen, IMAGE: '0', RELEASE: '0', FOR_SERVE: '1' },
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -129,7 +137,7 @@ function handlerFor(out: string) {
 }
 
 await endWithBuildError(async () => {
-  requirePrograms({ git: 'git', curl: 'curl', gpg: 'gnupg', 'gpg-agent': 'gnupg' });
+  requirePrograms({ curl: 'curl', gpg: 'gnupg', 'gpg-agent': 'gnupg' });
   const settings = await serveSettings(process.env);
   const { url, port, out, key } = settings;
   // Take the port first, so that a second "make serve" does not build over the release that the first one serves.

@@ -76,3 +76,9 @@ step('a resumed member gets jobs and pods again', async () => {
   await placePod('next');
   assert.equal(await asRoot(a, 'srun -w node-d hostname'), 'node-d\n');
 });
+
+step('"doctor test" runs a pod, and deletes it', async () => {
+  const { text } = await attempt(a, 'clusterctl doctor test');
+  assert.match(text, /^pod +- +passed +Running node-/m);
+  await untilOutput(a, 'k3s kubectl get pods -o name | grep -c doctor-test', /^0/);
+});

@@ -172,6 +172,7 @@ export const runBy = {
     'clusterctl cluster add lab atlas',
     'clusterctl cluster use NAME',
   ],
+  'faults/tailnet/owners.test.ts': ['clusterctl invite grants'],
   'faults/tailnet/agents.test.ts': ['clusterctl key tailnet create --ttl 15m'],
   'vm/image/nfs.test.ts': ['clusterctl home set fs1:/export/lab'],
   'vm/image/wifi.test.ts': [
@@ -188,7 +189,7 @@ export const notRun: Readonly<Record<string, string>> = {
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
   'k3s certificate rotate-ca': 'the page warns against this command',
-  'make release': 'faults/fleet/release.test.ts runs its program without make',
+  'make serve': 'faults/fleet/serve.test.ts runs it in a clone, and not on a lab host',
   'clusterctl package add conntrack drbd-utils nfs-kernel-server xfsprogs':
     'the lab hosts have these packages already',
   'git status': 'names a workload of a benchmark',

@@ -92,6 +92,9 @@ export class SignIn {
     const { BackendState: state, HaveNodeKey: hasKey } = status;
     const stage = stageOf(status, new Set());
     if (state === 'NeedsMachineAuth') throw BootError.refused(stage.text, stage.fix);
+    // The setup writes such settings on a machine that stays its owner's. She may have switched Tailscale off on purpose.
+    if (state !== 'Running' && settings.tags.length === 0 && !settings.oauth && !settings.authKey)
+      return `nothing to do: ${stage.text}, and its owner signs it in with "tailscale up"`;
     // The node's tags are known only after tailscaled is switched on.
     if (state === 'Stopped' && hasKey) {
       if (isDryRun) return 'would run: tailscale up';

@@ -143,8 +143,11 @@ export function missingServer(view: ClusterView): Error {
   return failure(`${problem}: start it${why}. If it is lost, ${rescue}`);
 }
 
-/** Only the agent knows who serves the replicated storage, so that one is not mounted at boot. With nofail, logins do not wait for another. */
-function unitFor(mountable: Mountable): string {
+/**
+ * Only the agent knows who serves the replicated storage, so that one is not mounted at boot. Nor is any other if somebody sits at the
+ * machine, because systemd allows no login before that.
+ */
+function unitFor(mountable: Mountable, isAttended: boolean): string {
   const { what, type, options } = mountable;
   return `${confMark}
 [Unit]
@@ -156,9 +159,9 @@ ${isPath(what) ? `AssertPathExists=${what}/${sharedMark}\n` : ''}
 What=${what}
 Where=${sharedFolder}
 Type=${type}
-Options=${[...options, '_netdev', 'nofail', 'nosuid', 'nodev'].join(',')}
+Options=${[...options, '_netdev', 'nosuid', 'nodev'].join(',')}
 TimeoutSec=${mountTimeoutMs / 1000}
-${mountable === replicatedExport ? '' : '\n[Install]\nWantedBy=remote-fs.target\n'}`;
+${mountable === replicatedExport || isAttended ? '' : '\n[Install]\nWantedBy=remote-fs.target\n'}`;
 }
 
 /** @throws ServiceError if somebody else has mounted something at /cluster */
@@ -195,18 +198,19 @@ export async function mount(
   const former = await textOf(host, homeMountUnit);
   const isSame = describes(former, storage);
   const isUp = isSame && (await isMounted(host));
-  const text = unitFor(await mountableOf(host, view, storage, isUp));
+  const isAttended = view.nodes.some(each => each.id === view.self.id && hasOwner(each));
+  const text = unitFor(await mountableOf(host, view, storage, isUp), isAttended);
   // With the unit, the next boot would mount the storage over the local files.
   if (former === undefined) await clearMountPoint(host, view);
   // If the folders are in use, this fails, and the next pass tries again.
   else if (!isSame) await stopMount(host);
+  else if (isAttended && former.includes('[Install]')) await systemctl(host, 'disable', homeUnit);
   if (!isSame && storage === 'replicated') memory.quietAttempts = 3;
   if (former !== text) await host.writeFile(homeMountUnit, text, { mode: 0o644 });
   // Enabling the unit also makes systemd reload the unit file.
   if (former !== text || !(await isLoaded(host))) await systemctl(host, 'enable', homeUnit);
   if (!isUp) await startMount(host, view, memory);
   else if (storage === 'replicated') await probeServer(host, view, memory);
-  const isAttended = view.nodes.some(each => each.id === view.self.id && hasOwner(each));
   if (!isPath(storage)) await releaseAtShutdown(host, view.self.name, [minorOf(0), minorOf(1)], isAttended);
 }
 

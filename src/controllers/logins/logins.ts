@@ -15,7 +15,7 @@ import { type ClusterView, type Decision, isOnLoopback, type ViewNode } from '..
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
-import { whyFull, whyOccupied } from './owner.ts';
+import { seatedUids, seatFile, whyFull, whyOccupied } from './owner.ts';
 import { keepProfile, neededBytesOn, ScratchFolders } from './scratch.ts';
 import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
@@ -83,15 +83,18 @@ export function loginsController({
 }
 
 function machineGroup(currentView: Context['view'], scratch: ScratchFolders, configDir: string): RoleGroup {
-  const guestsOn = async (host: Host) =>
-    Object.values((await readRecord(host, recordFileIn(configDir))).users);
+  const guestsOn = async (host: Host, own: ViewNode) => {
+    if (!hasOwner(own)) return [];
+    const [{ users }, seated] = [await readRecord(host, recordFileIn(configDir)), await seatedUids(host)];
+    return Object.values(users).filter(uid => !seated.includes(uid));
+  };
   return {
     name: 'machine',
     restMs: () => 120_000,
     async watch(host) {
       const own = managedNode(await currentView());
-      const isShared = own && hasOwner(own) && (await hasConfinedJobs(host));
-      return `${JSON.stringify(own?.tags)}${isShared}${await textOf(host, '/etc/passwd')}${await scratch.watch(host)}`;
+      const inUse = own && hasOwner(own) && [await hasConfinedJobs(host), await textOf(host, seatFile)];
+      return `${JSON.stringify(own?.tags)}${inUse}${await textOf(host, '/etc/passwd')}${await scratch.watch(host)}`;
     },
     async pass(host, view) {
       const own = managedNode(view);
@@ -106,7 +109,7 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders, con
         {
           problem: 'logins are not limited',
           warns: true,
-          run: async () => keepLimits(host, view, own, await guestsOn(host)),
+          run: async () => keepLimits(host, view, own, await guestsOn(host, own)),
         },
         { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
       ] as const;

@@ -11,6 +11,17 @@ import { crowdedShare, usedMib } from './slices.ts';
 /** As in HTCondor's policy for desktops. */
 const idleMs = 15 * 60_000;
 
+/** logind rewrites this file when somebody logs in or out at the machine. */
+export const seatFile = '/run/systemd/seats/seat0';
+
+/** The UIDs of the people who are logged in at the machine itself. */
+export async function seatedUids(host: Host): Promise<readonly number[]> {
+  const { stdout } = await host.run('loginctl', ['list-sessions', '--no-legend'], {
+    timeoutMs: commandTimeoutMs,
+  });
+  return [...stdout.matchAll(/^\s*\w+ +(\d+) .* seat\d/gm)].map(([, uid]) => Number(uid));
+}
+
 async function isOwnerActive(host: Host, nowMs: number): Promise<boolean> {
   const loginctl = (...args: readonly string[]) =>
     host.run('loginctl', args, { timeoutMs: commandTimeoutMs });

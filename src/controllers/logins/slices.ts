@@ -1,7 +1,9 @@
 // Limits what logins can take from jobs (systemd.resource-control(5)).
 
+import { dirname } from 'node:path';
 import { confMark, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
 import { hasDesktop, keepUnits, systemctl } from '../../host/systemd.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
@@ -54,18 +56,30 @@ async function removeServerLimits(host: Host): Promise<void> {
   await keepUnits(host, Object.fromEntries(Object.values(files).map(path => [path, undefined])));
 }
 
-/** Limits each of these accounts, and no other. */
+/** Limits each of these accounts, and no other. Leaves out one whose programs the limit would end. */
 async function limitGuests(host: Host, uids: readonly number[], mib: number): Promise<void> {
-  const former = (await host.listFolder(unitFolder)).flatMap(
-    name => /^(user-[1-9]\d*)\.slice\.d$/.exec(name)?.[1] ?? [],
+  const texts: Record<string, string | undefined> = {};
+  for (const name of await host.listFolder(unitFolder))
+    if (/^user-[1-9]\d*\.slice\.d$/.test(name)) texts[dropIn(name.replace('.slice.d', ''))] = undefined;
+  for (const slice of uids.map(uid => `user-${uid}`)) {
+    const present = await textOf(host, dropIn(slice));
+    const fits = (await usedMib(host, `user.slice/${slice}.slice`)) < mib;
+    texts[dropIn(slice)] = fits
+      ? `${confMark}\n[Slice]\nMemoryMax=${mib}M\nMemorySwapMax=0\nCPUWeight=10\n`
+      : present;
+  }
+  if (!(await keepUnits(host, texts))) return;
+  // rmdir leaves a folder that is not empty.
+  await host.run('rmdir', Object.keys(texts).map(dirname), { timeoutMs: commandTimeoutMs });
+}
+
+/** slurmstepd does not end while it cannot reach the controller, and a shutdown would wait 90 s for it. Lasts until the next boot. */
+function hurryJobs(host: Host, member: string, isWanted: boolean): Promise<boolean> {
+  const text = isWanted ? `${confMark}\n[Scope]\nTimeoutStopSec=10\n` : undefined;
+  const paths = [`${member}_`, ''].map(
+    prefix => `/run/systemd/system/${prefix}slurmstepd.scope.d/40-clusteros.conf`,
   );
-  await keepUnits(
-    host,
-    Object.fromEntries([
-      ...former.map(slice => [dropIn(slice), undefined]),
-      ...uids.map(uid => [dropIn(`user-${uid}`), `${confMark}\n[Slice]\nMemoryMax=${mib}M\n`]),
-    ]),
-  );
+  return keepUnits(host, Object.fromEntries(paths.map(path => [path, text])));
 }
 
 /** Limits all logins until the next boot; without `mib`, lifts that limit. Never sets one that would end a running program. */
@@ -91,15 +105,19 @@ export async function removeLimits(host: Host): Promise<void> {
   await removeOwnerLimits(host);
 }
 
-/** Memory of all logins that the kernel cannot reclaim, in MiB. */
-export async function usedMib(host: Host, kinds = /^(?:anon|shmem) (\d+)/gm): Promise<number> {
-  const lines = (await textOrEmpty(host, '/sys/fs/cgroup/user.slice/memory.stat')).matchAll(kinds);
+/** Memory of the logins that the kernel cannot reclaim, in MiB. */
+export async function usedMib(
+  host: Host,
+  group = 'user.slice',
+  kinds = /^(?:anon|shmem) (\d+)/gm,
+): Promise<number> {
+  const lines = (await textOrEmpty(host, `/sys/fs/cgroup/${group}/memory.stat`)).matchAll(kinds);
   return [...lines].reduce((sum, [, bytes]) => sum + Number(bytes), 0) / 2 ** 20;
 }
 
 /** @throws Error if files in a tmpfs take most of the logins' memory. They stay after their owner has logged out. */
 export async function checkRoom(host: Host): Promise<void> {
-  const [mib, limitMib] = [await usedMib(host, /^shmem (\d+)/gm), await presentLimitMib(host)];
+  const [mib, limitMib] = [await usedMib(host, undefined, /^shmem (\d+)/gm), await presentLimitMib(host)];
   if (mib > 0.7 * limitMib)
     throw new Error('files take most of their memory: delete large files in /tmp and /dev/shm');
 }
@@ -114,7 +132,7 @@ const roomForOthers = (loginsMib: number) => Math.ceil(loginsMib / 5);
 async function keepOwnerLimits(host: Host, { logins, desktop }: Shares, guests: readonly number[]) {
   await removeServerLimits(host);
   const mib = logins.memoryMib + desktop.memoryMib;
-  await limitGuests(host, guests, mib - roomForOthers(logins.memoryMib));
+  await limitGuests(host, guests, logins.memoryMib - roomForOthers(logins.memoryMib));
   await limitForJobs(host, (await hasConfinedJobs(host)) ? mib : undefined);
 }
 
@@ -136,7 +154,7 @@ async function keepServerLimits(host: Host, { logins: { memoryMib: mib } }: Shar
 }
 
 /**
- * @param guests the UIDs of the accounts that the machine did not have before it joined
+ * @param guests the UIDs of the accounts that the machine did not have before it joined, unless they sit at it
  * @throws Error with the reason why logins are not limited, and the fix
  */
 export async function keepLimits(
@@ -148,6 +166,7 @@ export async function keepLimits(
   const shares = sharesOf(view, own);
   if (!shares?.logins.memoryMib) return;
   const isGraphical = await hasDesktop(host);
+  await hurryJobs(host, own.name, hasOwner(own));
   if (hasOwner(own)) await keepOwnerLimits(host, shares, guests);
   else if (isGraphical && own.tags.kind !== 'server') {
     await removeLimits(host);

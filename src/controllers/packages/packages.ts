@@ -96,7 +96,9 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
       const apply = async () => {
         if (!settings)
           return ['the package list was written by a newer version of ClusterOS: upgrade this member'];
-        if (settings.release) await useRelease(host, settings.release, `${configDir}/release.json`);
+        const { release } = settings;
+        const ofRelease =
+          release && (await useRelease(host, release, `${configDir}/release.json`).catch(messageOf));
         const {
           sources = [],
           packages = [],
@@ -106,6 +108,7 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
           : {};
         summary = `${counted(wanted.length + packages.length, 'package')} installed${note && `; ${note}`}`;
         return [
+          ...(ofRelease ? [`cannot change the release: ${ofRelease}`] : []),
           ...(await matchSources(host, [...settings.sources, ...sources])),
           ...(await installer.match(wanted, packages)),
         ];

@@ -193,10 +193,7 @@ export async function proxyProperties(host: Host): Promise<readonly string[]> {
 
 /** Downloads the package lists. Resolves with the problem instead of rejecting, because the other sources may be enough. */
 export async function refresh(host: Host, ...more: readonly string[]): Promise<ServiceError | undefined> {
-  const command = [...aptGet, 'update', '--error-on=any', ...more];
-  const output = await queuesOf(host).refreshes.run(async () =>
-    failureUnconfined(host, command, refreshTimeoutS, undefined, await proxyProperties(host)),
-  );
+  const output = await refreshOutput(host, ...more);
   return output === undefined ? undefined : aptError(output);
 }
 
@@ -233,3 +230,11 @@ export const hasMysql = (installed: Awaited<ReturnType<typeof installedOn>>): bo
         state === 'installed' &&
         /^(mysql-(community-)?(server|client)(-core|-\d|$)|percona-server-(server|client))/.test(name),
     ) && !installed.has('mariadb-server-core');
+
+/** Like {@link refresh}, but resolves with the end of apt's output after a failure. */
+export function refreshOutput(host: Host, ...more: readonly string[]): Promise<string | undefined> {
+  const command = [...aptGet, 'update', '--error-on=any', ...more];
+  return queuesOf(host).refreshes.run(async () =>
+    failureUnconfined(host, command, refreshTimeoutS, undefined, await proxyProperties(host)),
+  );
+}

@@ -3,9 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { runUnconfined } from '../../host/systemd.ts';
 import { type InstallScript, needsChecksum, releaseFiles } from '../../model/install-line.ts';
 import type { ReleaseSource } from '../../model/packages.ts';
-import { refresh } from './apt.ts';
+import { aptError, refresh, refreshOutput } from './apt.ts';
 
 const downloadTimeoutS = 3;
 
@@ -62,10 +63,23 @@ export async function useRelease(host: Host, release: ReleaseSource, doneFile: s
   const isSame = (await releaseUrlOn(host)) === release.url;
   const kept = (isSame && (await host.readFile(releaseFiles.keyring))) || new Uint8Array();
   const keys = Buffer.concat([kept, Buffer.from(release.key, 'base64')]);
-  await host.writeFile(releaseFiles.keyring, keys, { mode: 0o644 });
+  await host.writeFile(`${doneFile}.gpg`, keys, { mode: 0o644 });
+  // The agent's own unit cannot write to /usr.
+  await runUnconfined(host, ['mv', '--no-target-directory', `${doneFile}.gpg`, releaseFiles.keyring]);
   const text = sourceText(`${release.url}/apt`, 'stable', releaseFiles.keyring);
   await host.writeFile(releaseFiles.source, text, { mode: 0o644 });
   await host.writeFile(doneFile, JSON.stringify(release), { mode: 0o644 });
   // Each later use of apt downloads the lists again, and reports a failure.
   await refresh(host);
+}
+
+/** Like {@link refresh}, but it is no error if only the server of "make serve" is off, as it is most of the time. */
+export async function refreshOthers(host: Host): ReturnType<typeof refresh> {
+  const [output, url] = [await refreshOutput(host), await releaseUrlOn(host)];
+  if (output === undefined) return undefined;
+  if (url === undefined || !needsChecksum(url) || !output.includes(url)) return aptError(output);
+  const others = output
+    .split('\n')
+    .filter(line => !line.includes(url) && !line.startsWith('E: Some index files'));
+  return others.some(line => line.startsWith('E: ')) ? aptError(others.join('\n')) : undefined;
 }

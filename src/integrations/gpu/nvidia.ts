@@ -116,10 +116,18 @@ async function xidErrors(host: Host, sinceS: number): Promise<ReadonlyMap<string
 export async function nvidiaClients(host: Host): Promise<readonly Client[]> {
   const args = ['--query-compute-apps=gpu_bus_id,pid,used_memory', '--format=csv,noheader,nounits'];
   const { stdout } = await host.run('nvidia-smi', args, { timeoutMs: queryTimeoutMs });
-  return [...stdout.matchAll(/^([\w:.]+), (\d+), (.*)$/gm)].map(([, bus = '', pid, used]) => ({
+  const rows = [...stdout.matchAll(/^([\w:.]+), (\d+), (.*)$/gm)];
+  if (rows.length === 0) return [];
+  // Only this report says which of them also draw.
+  const { stdout: report } = await host.run('nvidia-smi', ['-q', '-d', 'PIDS'], {
+    timeoutMs: queryTimeoutMs,
+  });
+  const drawing = [...report.matchAll(/Process ID +: (\d+)\s+Type +: C\+G/g)].map(([, pid]) => pid);
+  return rows.map(([, bus = '', pid, used]) => ({
     card: busFrom(bus),
     pid: Number(pid),
     usedMib: measured(used),
+    draws: drawing.includes(pid),
   }));
 }
 

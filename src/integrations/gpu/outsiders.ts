@@ -11,9 +11,11 @@ export interface Client {
   readonly pid: number;
   /** Undefined if the driver does not say. */
   readonly usedMib: number | undefined;
+  /** Whether it also uses the card for graphics. */
+  readonly draws?: boolean;
 }
 
-/** The drivers also list a desktop's programs if they decode video or use Vulkan. These are their names in /proc/PID/comm. */
+/** The drivers also list a desktop's programs if they decode video or use Vulkan. Not all of them draw, so these are their names. */
 const desktopPrograms =
   /^(Xorg|Xwayland|gnome-|gjs|mutter|nautilus|kwin|plasmashell|xdg-desktop|snapd-desktop|firefox|RDD Process|thunderbird|chrom|code$|slack|zoom|ptyxis|kgx|loupe|papers)/;
 /** With more than this, even such a program would take a job's memory. */
@@ -49,11 +51,13 @@ export async function outsidersOf(
   clients: readonly Client[],
 ): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
-  for (const { card, pid, usedMib = 0 } of clients.toSorted((a, b) => (b.usedMib ?? 0) - (a.usedMib ?? 0))) {
+  for (const { card, pid, draws, usedMib = 0 } of clients.toSorted(
+    (a, b) => (b.usedMib ?? 0) - (a.usedMib ?? 0),
+  )) {
     if (found.has(card) || (await isScheduled(host, pid))) continue;
     // Read this last: a job's process that has ended meanwhile must not look like an outsider.
     const { name, uid } = await processOf(host, pid);
-    if (uid === '' || (desktopPrograms.test(name) && usedMib < desktopMibMax)) continue;
+    if (uid === '' || ((draws || desktopPrograms.test(name)) && usedMib < desktopMibMax)) continue;
     const [[user = `UID ${uid}`] = []] = await entriesOf(host, 'passwd', [uid]).catch(() => []);
     const isContained = /docker[-/]/.test(await procFile(host, pid, 'cgroup'));
     found.set(card, oneLine(`${user} (${name}, PID ${pid}${isContained ? ', in Docker' : ''})`));

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs beside a shutdown, until its very end. A program that has data for a missing NFS server survives SIGKILL, and so does nfsd on a
 # suspended DRBD device. Each would hold the shutdown for minutes, or for ever. Only writes that were never confirmed are given up.
-: "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}" "${patience_s:?}" "${answer_s:?}"
+: "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}" "${is_attended:?}" "${port:?}"
 
 is_mounted() { grep -qs " $folder nfs" /proc/1/mounts; }
 
@@ -16,20 +16,51 @@ give_up() {
   done
 }
 
-# systemd has stopped the network, and now waits for the last programs.
-trap 'give_up; exit 0' TERM
-sleep "$patience_s"
-for _ in $(seq 100); do
+# Starts a write, which creates $answered when it has ended.
+ask() {
   rm -f "$answered"
   {
     dd if=/dev/zero of="$probe" bs=1 count=1 oflag=nofollow,nonblock conv=fsync,notrunc
     : >"$answered"
   } 2>/dev/null &
-  sleep "$answer_s"
-  for minor in $minors; do
-    grep -qs "^$minor: .* ds:[^ ]* . s" /proc/drbd || continue
+}
+
+suspended_minors() {
+  for minor in $minors; do ! grep -qs "^$minor: .* ds:[^ ]* . s" /proc/drbd || echo "$minor"; done
+}
+
+free_disks() {
+  for minor in $(suspended_minors); do
     # shellcheck disable=SC2016 # any user could have created DRBD's lock file
     nft "$mute" && unshare --mount sh -c 'mount -t tmpfs locks /run/lock && drbdsetup detach "$0" --force && drbdsetup resume-io "$0"' "$minor"
   done
+}
+
+# A server that is only slow still acknowledges our packets. The last number of the timer counts the retransmissions (ss(8)).
+has_link() { ss -Htno state established "( dport = :$port or dport = :2049 )" | grep -Eqv 'timer:\(on,[^,]*,([3-9]|[0-9]{2})\)'; }
+
+# Somebody sits at the machine, so do not wait for a server that is plainly gone.
+hurry() {
+  strikes=0
+  for _ in 1 2 3 4 5; do
+    ask
+    sleep 3
+    if [ -n "$(suspended_minors)" ] || { [ ! -e "$answered" ] && ! has_link; }; then strikes=$((strikes + 1)); else strikes=0; fi
+    if [ $strikes -ge 2 ]; then
+      free_disks
+      give_up
+      return
+    fi
+  done
+}
+
+# systemd has stopped the network, and now waits for the last programs.
+trap 'give_up; exit 0' TERM
+# Elsewhere, wait for a failover, which has ended after 90 s.
+if $is_attended; then hurry; else sleep 75; fi
+for _ in $(seq 100); do
+  ask
+  sleep 15
+  free_disks
   if [ ! -e "$answered" ] || ! is_mounted; then give_up; fi
 done

@@ -3,7 +3,7 @@ import { confMark, keepFiles, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { keepUnits } from '../../host/systemd.ts';
-import { probeFolder, sharedFolder } from '../../model/home.ts';
+import { nfsPort, probeFolder, sharedFolder } from '../../model/home.ts';
 import { muting } from './server.ts';
 
 const unit = 'clusteros-home-release.service';
@@ -33,8 +33,8 @@ export async function releaseAtShutdown(
     device,
     minors: minors.join(' '),
     mute: muting,
-    patience_s: isAttended ? 0 : 75,
-    answer_s: isAttended ? 4 : 15,
+    is_attended: String(isAttended),
+    port: nfsPort,
   };
   await keepFiles(host, { [scriptFile]: withVariables(script, variables) });
   await keepUnits(host, {

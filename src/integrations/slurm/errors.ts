@@ -83,8 +83,9 @@ export function errorFrom(what: string, output: string): ServiceError {
   );
 }
 
+/** Without --no-remove, the advice for MariaDB would remove a lab's MySQL. */
 export function missingProgram(program: string, packageName: string): ServiceError {
-  const detail = `${program} is not installed: run "apt-get install ${packageName}"`;
+  const detail = `${program} is not installed: run "apt-get install ${packageName} --no-remove"`;
   return new ServiceError(`${program}-missing`, true, detail);
 }
 

@@ -36,7 +36,7 @@ const stagesBefore: Readonly<
   NeedsLogin: [
     'needs-login',
     'this machine is not signed in to a tailnet (NeedsLogin)',
-    'run "tailscale-auth"; if it failed earlier, check "journalctl -u tailscale-auth -n 20"',
+    'run "tailscale-auth"; if it failed earlier, check "journalctl -u tailscale-auth -n 20". On a machine without the tag, its owner runs "tailscale up"',
   ],
   NeedsMachineAuth: [
     'needs-approval',

@@ -5,6 +5,7 @@ import type { Host } from '../../host/host.ts';
 import { systemOf } from '../../host/os-release.ts';
 import { ask, dpkgMark, refresh, simulate } from '../../integrations/apt/apt.ts';
 import { guardedPatterns, partOf } from '../../integrations/apt/guarded.ts';
+import { refreshOthers } from '../../integrations/apt/release.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import type { Survey } from '../../model/upgrade.ts';
@@ -126,7 +127,7 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
       refreshAtMs = Math.min(refreshAtMs ?? view.wallMs + firstRefreshMs, view.wallMs + refreshIntervalMs);
       if (view.wallMs >= refreshAtMs) {
         refreshAtMs = view.wallMs + refreshIntervalMs;
-        const error = await refresh(host);
+        const error = await refreshOthers(host);
         refreshErrors = error ? [error.message, ...refreshErrors].slice(0, 3) : [];
       }
       const indexes = await listsMark(host);

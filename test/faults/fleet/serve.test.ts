@@ -61,11 +61,11 @@ async function makeServe(prefix: readonly string[], settings: readonly string[] 
   return output;
 }
 
-/** The lab cannot reach Debian, and this computer cannot reach the lab. So the first run builds here, and the second one serves there. */
+/** The lab cannot reach Debian, and this computer cannot reach the lab. So the first run builds here, and the second one serves there, on the first machine. */
 async function buildAndServe() {
-  const built = await makeServe([], [`ADDRESS=${world.server.ip}`]);
+  const built = await makeServe([], [`ADDRESS=${world.a.ip}`]);
   const startMs = performance.now();
-  const served = await makeServe(['ip', 'netns', 'exec', world.server.port.namespace]);
+  const served = await makeServe(['ip', 'netns', 'exec', world.a.port.namespace]);
   assert.doesNotMatch(served, /Building|Created/);
   assert.equal(lineIn(served), lineIn(built));
   line = `${lineIn(served)} --no-tailscale`;
@@ -82,7 +82,7 @@ step('"make serve" creates a key and builds once, and only serves the second tim
   assert.equal(statSync(join(clone, 'release.key')).mode & 0o777, 0o600);
   assert.equal(must('git', ['status', '--porcelain'], { cwd: clone }), '');
   for (const path of ['.built-from', '../../release.key', '%2e%2e/%2e%2e/release.key', 'apt/', '%zz']) {
-    const curl = `curl -s --path-as-is -o /dev/null -w '%{http_code}' http://${world.server.ip}:7490/${path}`;
+    const curl = `curl -s --path-as-is -o /dev/null -w '%{http_code}' http://${world.a.ip}:7490/${path}`;
     assert.equal((await succeeds(world.a, curl)).stdout, '404', path);
   }
 });
@@ -121,7 +121,7 @@ step('an invitation refuses a changed install.sh too', async () => {
 step('a second machine gets the controller, and the accounting starts', async () => {
   const { a, b } = world;
   await succeeds(b, joinLine);
-  await untilOutput(a, 'clusterctl service show slurm', /node-b +accounting +ready/);
+  await untilOutput(a, 'clusterctl service show slurm', /accounting +node-b +ready/);
   await waitForHealthy(a);
   await succeeds(a, 'srun --job-name=counted true');
   await untilOutput(a, 'sacct -X', /counted .*COMPLETED/);

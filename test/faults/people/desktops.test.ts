@@ -1,8 +1,8 @@
-// Somebody's desktop joins two servers. All three have their own kernels. The display manager and Docker's bridge are stand-ins.
+// A desktop creates a cluster, and a server and another desktop join. All three have their own kernels. The display manager and Docker's bridge are stand-ins.
 import assert from 'node:assert/strict';
 import { atHome, user } from '../../harness/cluster/cluster.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { newStorageMachines } from '../../harness/cluster/replicated.ts';
+import { boot, newStorageMachines } from '../../harness/cluster/replicated.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -18,22 +18,26 @@ const ssh = (name: string, script: string) =>
 const fill = (mib: number) => `dd if=/dev/zero of=/dev/null bs=${mib}M count=1 iflag=fullblock status=none`;
 const untilLimit = (limit: RegExp) => untilOutput(desktop, 'cat /sys/fs/cgroup/user.slice/memory.max', limit);
 
-step('the setup asks once, and the cluster is healthy', async () => {
-  lab = await newStorageMachines({ hosts: 3, ownKernels: { cpus: 2, memoryMib: 3072 } });
-  [a, b, desktop] = lab.hosts as [Host, Host, Host];
-  desktop.writeFile(
+async function makeDesktop(host: Host): Promise<void> {
+  host.writeFile(
     '/etc/systemd/system/display-manager.service',
     '[Unit]\nAfter=systemd-user-sessions.service\n[Service]\nExecStart=sleep infinity\n',
   );
-  desktop.writeFile('/usr/bin/snap', '#!/bin/sh\necho "$*" >>/root/snap.log\n', { mode: 0o755 });
-  desktop.writeFile('/etc/systemd/system/snapd.socket', '[Socket]\nListenStream=/run/snapd.socket\n');
-  desktop.writeFile('/etc/systemd/system/snapd.service', '[Service]\nExecStart=sleep infinity\n');
+  host.writeFile('/usr/bin/snap', '#!/bin/sh\necho "$*" >>/root/snap.log\n', { mode: 0o755 });
+  host.writeFile('/etc/systemd/system/snapd.socket', '[Socket]\nListenStream=/run/snapd.socket\n');
+  host.writeFile('/etc/systemd/system/snapd.service', '[Service]\nExecStart=sleep infinity\n');
   await asRoot(
-    desktop,
+    host,
     `systemctl daemon-reload; systemctl start snapd.socket; useradd -m -u 1000 -G sudo -s /bin/bash owner
 echo 'owner ALL=NOPASSWD: ALL' >/etc/sudoers.d/owner
 ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; install -D -o owner .ssh/id_ed25519.pub ~owner/.ssh/authorized_keys`,
   );
+}
+
+step('the setup asks once, and the cluster is healthy', async () => {
+  lab = await newStorageMachines({ hosts: 3, ownKernels: { memoryMib: 3072 } });
+  [a, b, desktop] = lab.hosts as [Host, Host, Host];
+  for (const host of [a, desktop]) await makeDesktop(host);
   a.writeFile('/root/key.pub', await asRoot(desktop, 'cat .ssh/id_ed25519.pub'));
   await asRoot(
     a,
@@ -101,42 +105,51 @@ ip -n net${net} address add 172.${net}.0.2/16 dev eth0; ip -n net${net} link set
   assert.equal((await attempt(desktop, curl(19))).exitCode, 28);
 });
 
-async function shutDown(): Promise<string> {
+async function shutDown(host: Host): Promise<string> {
   const startMs = performance.now();
-  await attempt(desktop, 'systemctl poweroff --no-block');
-  await waitFor(() => !desktop.isOn, { what: 'the shutdown', timeoutMs: 900_000 });
+  await attempt(host, 'systemctl poweroff --no-block');
+  await waitFor(() => !host.isOn, { what: 'the shutdown', timeoutMs: 900_000 });
   const seconds = secondsSince(startMs);
-  await lab.powerOff(desktop.name);
+  await lab.powerOff(host.name);
   return seconds;
 }
 
-/** systemd logs each unit that it has had to give up on. */
-const timeoutsOfLastBoot = async () =>
-  (await attempt(desktop, "journalctl -b -1 -o cat _PID=1 | grep -iE 'timed out|timeout'")).text;
-
-step(
-  'with the other members off, the owner logs in and shuts down, although a job has unsaved data',
-  async t => {
-    await atHome(a, "sbatch -w node-c --mem=100 --wrap 'while echo tick; do sleep 0.1; done'");
-    await untilLimit(/^\d+/);
-    for (const { name } of [a, b]) await lab.powerOff(name);
-    await untilOutput(desktop, 'timeout -s KILL 3 stat -f /cluster; echo $?', /^137/m);
-    assert.equal(await asRoot(desktop, ssh('owner', 'bash -lc "sudo id -u; pwd"')), '0\n/home/owner\n');
-    t.diagnostic(`off after ${await shutDown()} s`);
-  },
-);
-
-step('it boots alone, lets its owner log in, and shuts down', async t => {
+async function bootAndLogIn(host: Host): Promise<string> {
   const startMs = performance.now();
-  await lab.powerOn(desktop.name);
-  await untilOutput(desktop, 'systemctl is-active graphical.target display-manager', /^active\nactive/);
-  assert.equal(await asRoot(desktop, ssh('owner', 'bash -lc "sudo id -u"')), '0\n');
-  t.diagnostic(`logged in ${secondsSince(startMs)} s after the power came on`);
-  t.diagnostic(await asRoot(desktop, 'journalctl -b -1 -o short-monotonic | tail -n 150'));
-  assert.equal(await timeoutsOfLastBoot(), '');
-  await untilStatus(desktop, /DEGRADED/);
-  t.diagnostic(`off after ${await shutDown()} s`);
-  await lab.powerOn(desktop.name);
-  await untilOutput(desktop, 'systemctl is-active graphical.target', /^active/);
-  assert.equal(await timeoutsOfLastBoot(), '');
-});
+  await lab.powerOn(host.name);
+  await untilOutput(host, 'systemctl is-active graphical.target display-manager', /^active\nactive/);
+  assert.equal(await asRoot(host, ssh('owner', 'bash -lc "sudo id -u"')), '0\n');
+  const seconds = secondsSince(startMs);
+  // Only the jobs may have had to be killed, after their short time.
+  const log = await asRoot(host, 'journalctl -b -1 -o cat _PID=1');
+  assert.deepEqual(log.match(/^(?!.*slurmstepd).*(Stopping|Unmounting|State \S+) timed out.*/gm), null);
+  return seconds;
+}
+
+for (const [name, role] of [
+  ['node-a', 'the server of the shared folders and the controller'],
+  ['node-c', 'a plain member'],
+] as const)
+  step(`with all others off, ${role} lets its owner log in, shuts down and boots`, async t => {
+    const host = lab.host(name);
+    for (const each of lab.hosts.filter(({ isOn }) => !isOn)) await boot(lab, each);
+    await waitForHealthy(host);
+    await atHome(b, `scancel --me; sbatch -w ${name} --mem=100 --wrap 'while echo tick; do sleep 0.1; done'`);
+    await untilOutput(host, 'cat /sys/fs/cgroup/user.slice/memory.max', /^\d+/);
+    assert.equal(await asRoot(host, `systemctl show -P TimeoutStopUSec ${name}_slurmstepd.scope`), '10s\n');
+    assert.equal(/ro:Primary/.test((await attempt(host, 'cat /proc/drbd')).text), host === a);
+    for (const other of lab.hosts.filter(each => each !== host)) await lab.powerOff(other.name);
+    await untilStatus(host, /member.*dead/);
+    assert.equal(await asRoot(host, ssh('owner', 'bash -lc "sudo id -u; pwd"')), '0\n/home/owner\n');
+    t.diagnostic(`off after ${await shutDown(host)} s, with a job that has unsaved data`);
+    t.diagnostic(`logged in ${await bootAndLogIn(host)} s after the power came on`);
+    t.diagnostic(
+      await asRoot(
+        host,
+        'journalctl -b -1 -o short-monotonic _PID=1 | tail -n 400 | grep -iE "clusteros|cluster.mount|node-agent|slurm|shutdown|multi-user|power"',
+      ),
+    );
+    await untilStatus(host, /DEGRADED/);
+    t.diagnostic(`off again after ${await shutDown(host)} s`);
+    await bootAndLogIn(host);
+  });

@@ -4,6 +4,7 @@ import { cpSync } from 'node:fs';
 import { after } from 'node:test';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { assertJobOnAll, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
@@ -13,6 +14,7 @@ import { buildTools, missingForTailnet, tailscalePackage, toolsFolder } from '..
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForFleet() ?? missingForTailnet());
+const guide = new Guide('faults/tailnet/owners.test.ts');
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
 let control: ControlServer;
 after(async () => {
@@ -65,6 +67,8 @@ tailscale up --accept-dns=false --login-server=${control.url} --auth-key=${await
 });
 
 step('a machine with an auth key gets the tag, and joins with the printed grants', async () => {
+  assert.match(await guide.follow('clusterctl invite grants', shellOn(world.a, '/root')), /tag:cluster/);
+  guide.assertFinished();
   await grantAsPrinted();
   const key = await control.createKey({ tags: ['tag:cluster'] });
   await succeeds(world.b, `export TAILSCALE_AUTHKEY=${key}; ${await invite()}`);
@@ -139,6 +143,14 @@ step('the machine boots while the tailnet is away, and returns to the cluster wi
   await untilBooted(c);
   await waitForHealthy(a);
   assert.equal(await asRoot(c, 'systemctl is-active tailscale-auth'), 'active\n');
+});
+
+step('its owner\'s "tailscale down" is not undone', async () => {
+  const { c } = world;
+  await asRoot(c, 'tailscale down --accept-risk=all; systemctl restart tailscale-auth');
+  assert.match(await asRoot(c, 'tailscale status --json --peers=false'), /"BackendState": "Stopped"/);
+  await asRoot(c, 'tailscale up');
+  await waitForHealthy(c);
 });
 
 step('after "leave", it still belongs to its owner', async () => {

@@ -196,14 +196,17 @@ for (const [what, name, group, mib, wanted] of [
   ],
   ['a job', 'python', 'system.slice/a_slurmstepd.scope/job_1/step_0', '23000', undefined],
   ['a pod', 'python', 'kubepods.slice/pod', '23000', undefined],
+  ['a remote screen', 'draws', 'user.slice/app.slice', '400', undefined],
+  ['a game', 'draws', 'user.slice/app.slice', '6000', 'UID 1000 (draws, PID 70)'],
   ['a desktop', 'gnome-remote-de', 'user.slice/app.slice', '258', undefined],
 ] as const)
   test(`${what} ${wanted ? 'keeps' : 'does not keep'} its card from jobs`, async () => {
     const host = hostWith(cards.t4, cards.t4);
     const { rows } = machineWith([cards.t4, cards.t4]);
+    const report = `        Process ID      : 70\n            Type      : ${name === 'draws' ? 'C+G' : 'C'}\n`;
     let clients = `00000000:02:00.0, 70, ${mib}\n00000000:01:00.0, 99, 500\n`;
     host.programs.set('nvidia-smi', ([query]) => ({
-      stdout: query?.includes('compute-apps') ? clients : rows.join(''),
+      stdout: query?.includes('compute-apps') ? clients : query === '-q' ? report : rows.join(''),
     }));
     putProcess(host, 70, name, group);
     const outsiders = async (nowMs: number) =>

@@ -151,7 +151,7 @@ test('if a program is missing, the join fails with a reason and a fix, and succe
   await bench.settle(a);
   const report = reportOf(b, 'worker');
   assert.deepEqual([...failure(report), report.step], ['failing', 'slurmd-missing', 'slurmd']);
-  assert.match(report.detail, /slurmd is not installed: run "apt-get install slurmd"/);
+  assert.match(report.detail, /slurmd is not installed: run "apt-get install slurmd --no-remove"/);
   assert.deepEqual(outcomes(), ['failed slurmd-missing']);
   b.host.programs.set('slurmd', slurmd);
   await bench.settle(a);

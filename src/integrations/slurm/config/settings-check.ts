@@ -65,7 +65,7 @@ async function refusalOf(
   const unable = settings.accounting.enabled && !isComing ? withoutAccounting(view) : [];
   if (unable.length > 0)
     return {
-      refused: `slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add ${accountingPackages.join(' ')}"`,
+      refused: `slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add ${accountingPackages.join(' ')}". That skips a member with MySQL`,
       path: ['accounting'],
     };
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
@@ -79,8 +79,10 @@ async function refusalOf(
 
 /** Names the controller candidates if none of them has the accounting software. Otherwise, the controller goes to one that has. */
 function withoutAccounting(view: ClusterView): readonly string[] {
-  const able = view.nodes.filter(each => each.standing !== 'observer' && canAccount(each));
-  return able.length > 0 ? [] : controllerCandidates(view).map(({ name }) => name);
+  const wanted = { ...settingsIn(view), accounting: { ...defaultSettings.accounting, enabled: true } };
+  const settings = { ...view.settings, [service]: { version: 0, settings: wanted } };
+  const candidates = controllerCandidates({ ...view, settings });
+  return candidates.some(canAccount) ? [] : candidates.map(({ name }) => name);
 }
 
 /** Turns on accounting before SLURM starts for the first time, unless an operator has changed the settings. */
