@@ -143,12 +143,6 @@ for (const [name, role] of [
     assert.equal(await asRoot(host, ssh('owner', 'bash -lc "sudo id -u; pwd"')), '0\n/home/owner\n');
     t.diagnostic(`off after ${await shutDown(host)} s, with a job that has unsaved data`);
     t.diagnostic(`logged in ${await bootAndLogIn(host)} s after the power came on`);
-    t.diagnostic(
-      await asRoot(
-        host,
-        'journalctl -b -1 -o short-monotonic _PID=1 | tail -n 400 | grep -iE "clusteros|cluster.mount|node-agent|slurm|shutdown|multi-user|power"',
-      ),
-    );
     await untilStatus(host, /DEGRADED/);
     t.diagnostic(`off again after ${await shutDown(host)} s`);
     await bootAndLogIn(host);
