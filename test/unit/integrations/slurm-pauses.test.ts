@@ -114,3 +114,17 @@ test('a new agent restarts slurmctld if SLURM was upgraded meanwhile', async () 
   await bench.settle(a);
   assert.ok(a.host.runs('slurmctld') && a.host.pidOf('slurmctld') !== pid);
 });
+
+test('a pass does not keep asking the controller at an address that the machine has lost', async () => {
+  const { bench, a } = await readyCluster();
+  let queries = 0;
+  a.host.programs.set('squeue', () => {
+    queries += 1;
+    return { exitCode: -1 };
+  });
+  a.host.interfaces.clear();
+  a.host.interfaces.set('100.64.0.99', 'tailscale0');
+  await bench.pass(a);
+  assert.match(reportOf(a, 'controller').detail, /waiting for the address/);
+  assert.ok(queries < 5, `${queries} queries`);
+});

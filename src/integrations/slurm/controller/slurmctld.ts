@@ -6,6 +6,7 @@ import type { Host } from '../../../host/host.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import { whileRefusing } from '../../nftables/refusal.ts';
 import { deathOf, killDaemon, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';
@@ -106,7 +107,7 @@ const missingFile = /cannot stat file (\S+): .*retrying/;
 
 /**
  * Waits for slurmctld to respond. A timeout is not an error, because slurmctld may still be loading a large queue.
- * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file
+ * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file; Waiting
  */
 export async function awaitController(host: Host): Promise<void> {
   const times = { timeoutMs: controllerAnswerTimeoutMs, pollMs: stopPollMs };
@@ -116,12 +117,21 @@ export async function awaitController(host: Host): Promise<void> {
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
     if (listens && (await answers(host))) return true;
+    // Each query would wait for its timeout, and only the next pass writes the new address into slurm.conf.
+    if (listens && (await hasLostAddress(host)))
+      throw new Waiting('answering', 'waiting for the address of this machine');
     const log = (await logEnd(host, files.controllerLog)).trimEnd();
     const file = missingFile.exec(log.slice(log.lastIndexOf('\n') + 1).slice(0, logLineLengthMax))?.[1];
     if (file === undefined) return false;
     const detail = `slurmctld needs ${file}, which does not exist`;
     throw new ServiceError('conf-file-missing', false, detail, true);
   });
+}
+
+async function hasLostAddress(host: Host): Promise<boolean> {
+  const [, ip] =
+    /^SlurmctldHost=.*\(((?!127\.)[\d.]+)\)/m.exec(await textOrEmpty(host, files.slurmConf)) ?? [];
+  return ip !== undefined && host.addresses().length > 0 && !host.addresses().includes(ip);
 }
 
 export async function answers(host: Host): Promise<boolean> {
