@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import type { ServiceError } from '@grpc/grpc-js';
+import { type ServiceError, status } from '@grpc/grpc-js';
 import { issueCredentials } from '../agent/identity/certificates.ts';
 import { identityFrom, peekIdentity } from '../agent/identity/identity.ts';
 import { type ClusterFacts, factsFrom, type Invitation } from '../agent/identity/invitation.ts';
@@ -35,13 +35,17 @@ export async function describeCluster(
   try {
     return await Promise.any(answers.map(answer => answer.then(factsFrom)));
   } catch (error) {
-    const refusals = (error as AggregateError).errors.map((each: ServiceError) => refusalFrom(each, true));
+    const errors: readonly ServiceError[] = (error as AggregateError).errors;
+    const refusals = errors.map(each => refusalFrom(each, true));
     const removed = refusals.find(({ reason }) => reason === 'removed');
     if (removed)
       return {
         why: removed.detail,
         fix: 'run "apt-get purge clusteros" to delete its old identity, and then the same line again',
       };
+    // A member that still knows the ticket says why it refuses it.
+    const told = errors.find(({ code }) => code === status.UNAUTHENTICATED);
+    if (told) return { why: told.details, fix: inviteFix };
     if (refusals.some(({ reason }) => reason === 'old-key'))
       return { why: "this node's ticket is invalid or has expired", fix: inviteFix };
     if (refusals.some(({ reason }) => reason === 'clock'))
