@@ -1,6 +1,8 @@
 #!/bin/bash
 # A job of "clusterctl doctor test": measures the folder $1. Prints the amount and the microseconds of three measurements, each of about 3 s at most.
 set -eu
+# Otherwise, a write that fails inside $(...) would count as a fast one.
+shopt -s inherit_errexit
 folder=$(mktemp -d "$1/.clusteros-test.XXXXXX")
 trap 'rm -rf --one-file-system "$folder"' EXIT
 trap 'exit 1' INT TERM
