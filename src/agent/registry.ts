@@ -22,6 +22,11 @@ export const definitions: readonly Definition[] = [
     create: async context => (await import('../controllers/logins/logins.ts')).loginsController(context),
   },
   {
+    name: 'namespaces',
+    create: async context =>
+      (await import('../controllers/namespaces/namespaces.ts')).namespacesController(context),
+  },
+  {
     name: 'backup',
     create: async context => (await import('../controllers/backups/backups.ts')).backupsController(context),
   },

@@ -57,6 +57,8 @@ export interface Overview {
   /** Number of jobs in any state other than PENDING. Each task in a job array counts as one job. */
   readonly jobsRunning: number;
   readonly jobsWaiting: number;
+  readonly pods: Workload__Output['pods'];
+  readonly podServices: Workload__Output['podServices'];
   readonly operations: readonly { readonly id: number; readonly text: string; readonly outcome: string }[];
   /** Messages that explain why some data is missing, if any. */
   readonly problems: readonly string[];
@@ -64,7 +66,7 @@ export interface Overview {
 
 export function overviewOf(
   health: Health,
-  { jobs, jobCounts, nodes, problems }: Workload__Output,
+  { jobs, jobCounts, nodes, pods, podServices, problems }: Workload__Output,
   atMs: number,
 ): Overview {
   const { status, members, operations, verdict } = health;
@@ -83,6 +85,8 @@ export function overviewOf(
     jobs,
     jobsRunning: sum(({ state }) => state !== 'PENDING'),
     jobsWaiting: sum(({ state }) => state === 'PENDING'),
+    pods,
+    podServices,
     problems,
     members: members.map(member => {
       const { name, state, role, address, version, drain, seenMs } = member;

@@ -13,26 +13,8 @@ import {
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { z } from 'zod';
+import { authority, type Kubeconfig, kubeconfigShape, mergedKubeconfig } from '../model/kubeconfig.ts';
 import { CliError, exitCode, usageError } from './exit.ts';
-
-const authority = 'certificate-authority-data';
-const cluster = z.looseObject({ [authority]: z.string().optional() }).optional();
-const entries = z
-  .array(z.looseObject({ name: z.string(), cluster }))
-  .nullish()
-  .transform(list => list ?? []);
-const kubeconfig = z.looseObject({
-  clusters: entries,
-  users: entries,
-  contexts: entries,
-  // Some tools leave this field empty.
-  'current-context': z
-    .string()
-    .nullish()
-    .transform(name => name ?? ''),
-});
-type Kubeconfig = z.infer<typeof kubeconfig>;
 
 export interface KubeconfigFile {
   readonly path: string;
@@ -55,7 +37,7 @@ export async function readKubeconfig(
       'set KUBECONFIG to the path of the file',
     );
   try {
-    return { path, content: kubeconfig.parse(parse(await readFile(path, 'utf8')) ?? {}) };
+    return { path, content: kubeconfigShape.parse(parse(await readFile(path, 'utf8')) ?? {}) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { path, content: undefined };
     // Do not print the parser's error because it could quote private keys from the file.
@@ -75,20 +57,8 @@ export async function mergeKubeconfig(
   { path, content }: KubeconfigFile,
   text: string,
 ): Promise<{ readonly context: string; readonly replacesOther: boolean }> {
-  const added = kubeconfig.parse(parse(text));
-  const present = content ?? { ...added, clusters: [], users: [], contexts: [] };
-  const joined = (key: 'clusters' | 'users' | 'contexts') => {
-    const names = added[key].map(({ name }) => name);
-    return [...present[key].filter(({ name }) => !names.includes(name)), ...added[key]];
-  };
-  const merged = {
-    ...added,
-    ...present,
-    clusters: joined('clusters'),
-    users: joined('users'),
-    contexts: joined('contexts'),
-    'current-context': present['current-context'] || added['current-context'],
-  };
+  const added = kubeconfigShape.parse(parse(text));
+  const merged = mergedKubeconfig(content, added);
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   // Resolve symbolic links so that the target is replaced, not the link.
   const file = content ? await realpath(path) : path;
@@ -105,7 +75,7 @@ export async function mergeKubeconfig(
   }
   await rename(next, file);
   const [{ name = '', cluster } = {}] = added.clusters;
-  const former = present.clusters.find(each => each.name === name);
+  const former = content?.clusters.find(each => each.name === name);
   const replacesOther = former !== undefined && former.cluster?.[authority] !== cluster?.[authority];
   return { context: added['current-context'], replacesOther };
 }

@@ -15,7 +15,7 @@ import { waitUntil } from './wait-until.ts';
 const tasksFolder = '/run/clusteros-tasks';
 const runtimeMaxS = 7 * 86_400;
 /** Somebody waits for these, so they do not give way to jobs. */
-const brief: readonly TaskKind[] = ['create-folders', 'read-quotas', 'set-quotas'];
+const brief: readonly TaskKind[] = ['create-folders', 'read-quotas', 'set-quotas', 'write-kubeconfigs'];
 
 /** Empty once the package is installed. Before that, the setup runs from an unpacked copy, which has its own libraries. */
 const unpackedIn = isSea()

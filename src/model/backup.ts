@@ -150,6 +150,7 @@ export type TaskStatus = z.infer<typeof taskStatus>;
 /** The places of the cluster's own files in a backup. */
 export const stateInBackup = '/cluster.json';
 export const accountsInBackup = '/accounting/accounting.sql.gz';
+export const objectsInBackup = '/kubernetes/objects.json.gz';
 
 export type RecordKey = 'done' | 'failed' | 'checked' | 'check-failed';
 

@@ -52,7 +52,7 @@ const status = z
     failedChecks: list(z.object({ name: safeText, effect: safeText })),
     /** The reason with which somebody other than ClusterOS has drained the node in SLURM. */
     foreignDrain: safeText,
-    /** The addresses of the member outside the cluster's network. */
+    /** The addresses of the member outside the cluster's network, or those of the pods that may reach the kubelets. */
     addresses: list(safeText),
     hostKey,
     /** The ID of a member at the same site; absent if the member has the tag, or is the first one there. */
@@ -77,6 +77,10 @@ const status = z
     wantedGib: count,
     /** The version of the users' settings whose quotas the server of the shared folders has set. */
     quotaVersion: count,
+    /** The version of the users' settings that the namespaces, or the users' kubeconfigs, follow. */
+    kubernetesVersion: count,
+    /** Changes with the users' tokens for Kubernetes, and reveals nothing about them. */
+    credentialsId: safeText,
     /** People from a directory service who have no shared home yet. */
     homesWanted: list(z.object({ name: safeText, uid: count })),
     /** The storage that the member has at /cluster. */

@@ -7,6 +7,7 @@ import { shareShape } from './division.ts';
 import { filePlanShape, placeShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
 import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadShape } from './jobs.ts';
+import { credentialShape } from './kubeconfig.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
 import { copiedHome, surveyShape as filesSurvey, repairedProject } from './tasks.ts';
@@ -115,7 +116,18 @@ const k3s = {
     ]),
   ),
   'k3s.hasRole': request(z.object({ token: count }), z.boolean()),
-  'k3s.kubeconfig': request(z.object({ lifeMs: z.number() }), text),
+  /** `uid` is 0 for an administrator. */
+  'k3s.kubeconfig': request(z.object({ lifeMs: z.number(), uid: count }), text),
+  /** The users' tokens for their logins. */
+  'namespaces.credentials': request(none, list(credentialShape)),
+  /** Exports all objects. Answers with what it has left out; empty if nothing. */
+  'k3s.exportObjects': request(none, text),
+  'k3s.objects': request(z.object({ offset: count }), piece),
+  /** Creates the objects that the member `from` finds in a backup. The member starts at the first request for this operation. */
+  'k3s.restoreObjects': request(
+    z.object({ operation: count, from: z.object({ id: text, address: text }), version: count, backup: text }),
+    taskStatus,
+  ),
   'k3s.saveSnapshot': request(z.object({ name: text }), snapshots),
   'k3s.snapshots': request(none, snapshots),
   /** `term` and `index` are those of the last entry in the etcd log. */
@@ -171,6 +183,9 @@ const files = {
   /** Takes the accounting dump out of a backup. Answers with false if it has none. */
   'backup.extractAccounts': request(versioned.extend({ backup: text }), z.boolean()),
   'backup.accounts': request(z.object({ offset: count }), piece),
+  /** The same for the objects of Kubernetes. */
+  'backup.extractObjects': request(versioned.extend({ backup: text }), z.boolean()),
+  'backup.objects': request(z.object({ offset: count }), piece),
   'backup.list': request(forUser, list(backupShape)),
   'backup.versions': request(forUser.extend({ path: restoreRequest.shape.path }), list(versionShape)),
   'backup.restore': request(

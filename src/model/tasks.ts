@@ -5,6 +5,7 @@ import { renumberingShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, versionShape } from './backup.ts';
 import { amountShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
+import { kubeconfigShape } from './kubeconfig.ts';
 
 const text = z.string();
 const count = z.int().min(0);
@@ -71,6 +72,11 @@ export const tasks = {
   /** Counts the files in those of `folders` that are on the same file system as `disk`. Answers with the largest use of each kind. */
   measure: task({ disk: text, folders: list(text), firstUid: count }, z.object({ bytes: use, files: use })),
   'create-folders': task({ shared, folders: list(wantedFolder) }, z.object({ problems: list(text) })),
+  /** Answers with a message for each file that it could not write. */
+  'write-kubeconfigs': task(
+    { files: list(z.object({ uid: count, home: text, entries: kubeconfigShape })) },
+    list(text),
+  ),
   /** Counts the files in `folder`, `without` those that match a pattern. `tooLong` has those that no program can copy, by home or project. */
   survey: task({ folder: text, without: list(text), staysOnDisk: z.boolean(), budgetS: count }, surveyShape),
   /** The free bytes in a folder, or in a file system that is not mounted yet. */
@@ -113,6 +119,8 @@ export const tasks = {
       defaultInodes: count,
       folders: list(wantedFolder.extend({ bytes: count })),
       people: list(z.object({ id: count, bytes: count })),
+      /** The folders for Kubernetes volumes, which share the quota of the home or the project with this `id`. */
+      volumes: list(z.object({ path: text, id: count })),
     },
     z.null(),
   ),

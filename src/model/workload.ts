@@ -30,6 +30,12 @@ const allocation = z.object({
   free: z.object({ cores: count, memoryMib: count, gpus: count }).optional(),
 });
 const kubernetesNode = z.object({ name: z.string(), ready: z.boolean(), pods: z.array(z.string()) });
+/** `owner` is a user or a project; empty in an administrator's namespace. */
+const inNamespace = z.object({ namespace: z.string(), name: z.string(), owner: z.string() });
+/** `state` is the word that kubectl shows, or `Refused` for the pods of a controller that Kubernetes does not admit. */
+const pod = inNamespace.extend({ state: z.string(), why: z.string(), node: z.string(), restarts: count });
+/** The addresses are HOST:PORT. Unless `isOnTailnet` is set, they work only on the members. */
+const service = inNamespace.extend({ addresses: z.array(z.string()), isOnTailnet: z.boolean() });
 const jobCount = z.object({ partition: z.string(), state: z.string(), count });
 export const workloadShape = z.object({
   /** Running jobs are listed first. */
@@ -44,8 +50,13 @@ export const workloadShape = z.object({
   problem: z.string().default(''),
   allocations: z.array(allocation).default([]),
   kubernetesNodes: z.array(kubernetesNode).default([]),
+  /** Those that are not running come first. Kubernetes' own appear only then. */
+  pods: z.array(pod).default([]),
+  services: z.array(service).default([]),
 });
 
+export type Pod = z.infer<typeof pod>;
+export type Service = z.infer<typeof service>;
 export type Job = z.infer<typeof job>;
 export type Allocation = z.infer<typeof allocation>;
 export type Workload = z.infer<typeof workloadShape>;

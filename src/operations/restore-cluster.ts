@@ -1,8 +1,10 @@
-// Restores the users, the settings, the files and the accounting history of a lost cluster in a new one.
+// Restores the users, the settings, the files, the accounting history and the Kubernetes objects of a lost cluster in a new one.
 
 import { runnerAwayMs, runnerIn } from '../model/backup.ts';
 import type { Section } from '../model/config.ts';
+import { isHere } from '../model/drains.ts';
 import { sharedFolder, storageInUse, storagePackages } from '../model/home.ts';
+import { keeperReport } from '../model/namespaces.ts';
 import { accountingMemberIn } from '../model/slurm.ts';
 import { backupMember, stopTasks, taskLimitMs } from './backup-member.ts';
 import type { OperationContext, OperationStepOf, Sequence } from './operation.ts';
@@ -14,6 +16,8 @@ function stateIn(context: OperationContext, backup: string): Promise<string> {
 }
 
 const limitMs = hourMs;
+/** How long a member may take to report the software that it has just installed. */
+const detectionMs = 60_000;
 
 /** A step that ends when every member uses a section of the configuration. One that is away catches up when it returns. */
 const untilUsed = (name: string, section: Section): OperationStepOf<'restore'> => ({
@@ -97,13 +101,42 @@ export const restoreCluster: Sequence<'restore'> = {
       },
     },
     {
-      // This comes last, because a backup that is the cluster's own no longer restores the settings.
+      // This comes after the settings, because a backup that is the cluster's own no longer restores the settings.
       name: 'old-backups',
       limitMs,
       run: async (context, { spec }) =>
         context.inheritBackups(spec.cluster, await stateIn(context, spec.backup)),
     },
+    {
+      // This comes last, so that an object which Kubernetes refuses keeps nothing else from being restored.
+      name: 'kubernetes',
+      limitMs,
+      async run(context, { id: operation, spec: { backup } }, waitedMs) {
+        const { nodes } = context.view();
+        const { runner, version } = backupMember(context);
+        // No pod may start before the rules for its namespace apply.
+        const keeper = nodes.find(each => isHere(each) && keeperReport(each)?.state === 'ready');
+        const from = { id: runner.id, address: runner.address };
+        if (keeper)
+          return progressOf(
+            await context.poll(keeper, 'k3s.restoreObjects', { operation, from, version, backup }),
+          );
+        if (nodes.some(({ capabilities }) => capabilities.includes('k3s-node')))
+          return 'waiting for Kubernetes';
+        if (!(await context.ask(runner, 'backup.extractObjects', { version, backup }))) return undefined;
+        if (waitedMs < detectionMs) return 'waiting for k3s to be installed';
+        throw new StepFailure(
+          'not-restored',
+          'only the objects of Kubernetes are not restored: run "clusterctl k3s enable", and then "clusterctl backup restore --kubernetes"',
+        );
+      },
+    },
   ],
   undo: (context, operation) =>
     stopTasks(context, { ...operation, node: runnerIn(context.view())?.id ?? '' }),
+};
+
+export const restoreKubernetes: Sequence<'restore'> = {
+  ...restoreCluster,
+  steps: restoreCluster.steps.slice(-1),
 };

@@ -11,8 +11,16 @@ import { Jobs } from './views/jobs.tsx';
 import { Machine, Machines } from './views/machines.tsx';
 import { Summary, verdicts } from './views/overview.tsx';
 import { People } from './views/people.tsx';
+import { Pods } from './views/pods.tsx';
 
-const views = { '': 'Overview', jobs: 'Jobs', machines: 'Machines', people: 'People', history: 'History' };
+const views = {
+  '': 'Overview',
+  jobs: 'Jobs',
+  pods: 'Pods',
+  machines: 'Machines',
+  people: 'People',
+  history: 'History',
+};
 
 function View({
   route,
@@ -34,6 +42,8 @@ function View({
       ) : (
         <Machines overview={overview} />
       );
+    case 'pods':
+      return <Pods {...overview} />;
     case 'people':
       return <People />;
     case 'history':
@@ -47,6 +57,7 @@ function Page() {
   const route = useRoute();
   const { overview, heardAtMs } = useOverview();
   const { reply: me = { name: '', role: 'viewer', account: '' } } = useAnswer<Me>('me', {}, 60_000);
+  const hasKubernetes = overview?.members.some(({ services }) => services.some(({ name }) => name === 'k3s'));
   const title = overview ? `${verdicts[overview.verdict]}: ${overview.cluster}` : 'ClusterOS';
   useEffect(() => {
     document.title = title;
@@ -64,11 +75,13 @@ function Page() {
           </span>
         </div>
         <nav aria-label="Views">
-          {Object.entries(views).map(([path, text]) => (
-            <a key={path} href={`#/${path}`} aria-current={route.pathname.split('/')[1] === path && 'page'}>
-              {text}
-            </a>
-          ))}
+          {Object.entries(views)
+            .filter(([path]) => path !== 'pods' || hasKubernetes)
+            .map(([path, text]) => (
+              <a key={path} href={`#/${path}`} aria-current={route.pathname.split('/')[1] === path && 'page'}>
+                {text}
+              </a>
+            ))}
         </nav>
       </header>
       <main>

@@ -1,8 +1,8 @@
-// Saves the shared folders and the cluster's own files. A snapshot has /cluster, /cluster.json and /accounting, so restic alone can read it.
+// Saves the shared folders and the cluster's own files. A snapshot has /cluster, /cluster.json, /accounting and /kubernetes, so restic alone can read it.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { z } from 'zod';
-import { accountsInBackup, stateInBackup } from '../model/backup.ts';
+import { accountsInBackup, objectsInBackup, stateInBackup } from '../model/backup.ts';
 import { sharedFolder } from '../model/home.ts';
 import { type InputOf, type OutputOf, snapshotTop } from '../model/tasks.ts';
 import { namesIn } from './folder.ts';
@@ -32,7 +32,8 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
   const source = top + sharedFolder;
   attach(topOf(input.source), source, 'ro');
   writeFileSync(top + stateInBackup, input.state, { mode: 0o600 });
-  mkdirSync(top + dirname(accountsInBackup), { recursive: true });
+  const dumps = [accountsInBackup, objectsInBackup].map(each => dirname(each));
+  for (const each of dumps) mkdirSync(top + each, { recursive: true });
   const restic = await Restic.open(input.repository, work, input.creates);
   await restic.run(['unlock']);
   work.progress('looking for sparse files');
@@ -51,7 +52,7 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
     `--exclude-file=${restic.patternFile(holes.paths)}`,
     `--exclude-larger-than=${holes.bytesMax}`,
   ];
-  const entries = [sharedFolder, stateInBackup, dirname(accountsInBackup)].map(each => basename(each));
+  const entries = [sharedFolder, stateInBackup, ...dumps].map(each => basename(each));
   await restic.run(['backup', ...options, ...entries], {
     cwd: top,
     accepts: [incompleteCode],

@@ -27,7 +27,7 @@ export function permits(
 }
 
 /** Runs `work` with the account's effective IDs. The real UID stays 0, so the user can neither trace nor signal this process. */
-function asAccount<T>({ uid, gids }: Account, work: () => T): T {
+export function asAccount<T>({ uid, gids }: Account, work: () => T): T {
   process.setgroups?.(gids);
   process.setegid?.(gids[0] ?? uid);
   process.seteuid?.(uid);

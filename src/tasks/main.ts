@@ -8,6 +8,7 @@ import { check } from './check.ts';
 import { cleanScratch } from './clean-scratch.ts';
 import { copyHome, planCopy } from './copy-home.ts';
 import { createFolders } from './create-folders.ts';
+import { writeKubeconfigs } from './kubeconfigs.ts';
 import { measure } from './measure.ts';
 import { move, tryMount } from './move.ts';
 import { prune } from './prune.ts';
@@ -23,6 +24,7 @@ const runners: {
   readonly [Kind in TaskKind]: (input: InputOf<Kind>, work: Work) => Promise<OutputOf<Kind>>;
 } = {
   'create-folders': createFolders,
+  'write-kubeconfigs': writeKubeconfigs,
   measure,
   survey,
   room,

@@ -64,8 +64,11 @@ export async function setQuotas(input: InputOf<'set-quotas'>, work: Work): Promi
     if (kind === 'project') giveDefaultAcl(staging, id);
     await assign(volume, staging, id);
   }
-  for (const [at, { path, id }] of folders.entries()) {
-    work.progress(`counting folder ${at + 1} of ${folders.length}`);
+  for (const { path } of input.volumes) mkdirSync(below(top, path), { recursive: true, mode: 0o700 });
+  // The volumes come last, because counting the folder around them would claim their files.
+  const all = [...folders, ...input.volumes];
+  for (const [at, { path, id }] of all.entries()) {
+    work.progress(`counting folder ${at + 1} of ${all.length}`);
     await assign(volume, below(top, path), id);
   }
   return null;

@@ -50,7 +50,7 @@ export const starters = {
       overwrite: false,
       dryRun: false,
     }),
-  restore: admin => restoreCluster(admin, { backup: backupId, dryRun: false }),
+  restore: admin => restoreCluster(admin, { backup: backupId, dryRun: false, onlyKubernetes: false }),
   rename: (admin, { id }) =>
     renameMember(admin, { member: id, name: `new-${id.slice(0, 4)}`, dryRun: false }),
   remove: admin => leaveCluster(admin, { dryRun: false }),

@@ -3,10 +3,13 @@ import { idleReason } from '../../integrations/k3s/capabilities.ts';
 import { holdersOf, isAway, readyServers } from '../../integrations/k3s/view.ts';
 import type { RequestName, RequestOf } from '../../model/requests.ts';
 import { messageOf } from '../../model/service-error.ts';
+import { type User, settingsIn as usersIn } from '../../model/users.ts';
 import { askFirst } from '../request/ask.ts';
+import { authorise } from '../request/caller.ts';
 import { memberNamed } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
-import { rejected, unavailable } from '../request/refusal.ts';
+import { denied, rejected, unavailable } from '../request/refusal.ts';
+import { signerOf } from '../request/signer.ts';
 
 /** The server only has to read a few files. */
 const serverCheckMs = 8000;
@@ -57,11 +60,27 @@ async function askServers<Name extends 'k3s.snapshots' | 'k3s.datastore'>(admin:
   return { answers: (await Promise.all(asked)).flat(), silent: silent.sort(), servers: servers.length };
 }
 
-export const createKubeconfig: Handler<'CreateKubeconfig'> = async (admin, request) => {
-  const { answer, member } = await askServer(admin, request.member, 'k3s.kubeconfig', {
-    lifeMs: request.lifeMs,
-  });
-  return { kubeconfig: answer, member };
+/** The user who asks: in a login, or through the account in her grant. Undefined for an administrator. @throws Refusal */
+async function userOf({ agent, host, caller }: AdminContext, credential: string): Promise<User | undefined> {
+  if (credential === '' && (caller.role === 'administrator' || caller.account === '')) {
+    authorise(caller, 'administrator');
+    return undefined;
+  }
+  const uid = credential === '' ? undefined : await signerOf(host, credential, 'kubeconfig');
+  const user = usersIn(agent.view())?.users.find(each =>
+    uid === undefined ? each.name === caller.account : each.uid === uid,
+  );
+  if (!user) throw denied('only the users of the cluster have a namespace: run the command with sudo');
+  return user;
+}
+
+export const createKubeconfig: Handler<'CreateKubeconfig'> = async (
+  admin,
+  { credential, member: wanted, lifeMs },
+) => {
+  const { uid = 0, name = '' } = (await userOf(admin, credential)) ?? {};
+  const { answer, member } = await askServer(admin, wanted, 'k3s.kubeconfig', { lifeMs, uid });
+  return { kubeconfig: answer, member, user: name };
 };
 
 export const saveSnapshot: Handler<'SaveSnapshot'> = async (admin, request) => {

@@ -6,7 +6,7 @@ import { isShared, projectsFolder, sharedFolder, storageInUse } from '../../mode
 import { runningOperations } from '../../model/operations.ts';
 import type { SignedRequest } from '../../model/signed-request.ts';
 import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
-import { restoreCluster as clusterSequence } from '../../operations/restore-cluster.ts';
+import { restoreCluster as clusterSequence, restoreKubernetes } from '../../operations/restore-cluster.ts';
 import { restoreFiles as filesSequence } from '../../operations/restore-files.ts';
 import { askMember } from '../request/ask.ts';
 import { authorise } from '../request/caller.ts';
@@ -109,16 +109,23 @@ export const getRestoreStatus: Handler<'GetRestoreStatus'> = async (admin, { cre
   return { state, text, ...result };
 };
 
-export const restoreCluster: Handler<'RestoreCluster'> = async (admin, { backup, dryRun }) => {
+export const restoreCluster: Handler<'RestoreCluster'> = async (
+  admin,
+  { backup, dryRun, onlyKubernetes },
+) => {
   const [running] = runningOperations(admin.agent.state, 'restore');
   if (running?.spec.backup === backup && !dryRun) return { operation: running.id };
   if (running && !dryRun) throw rejected('already-running', refusalTexts['already-running']);
   const found = (await askRunner(admin, 'backup.list', { uid: 0 })).find(({ id }) => id === backup);
   if (!found) throw notFound('no-such-backup', `backup ${backup} not found`);
+  const spec = { backup, cluster: found.cluster, hasHomes: found.hasHomes };
+  if (onlyKubernetes)
+    return dryRun
+      ? {}
+      : { operation: await openOperation(admin, restoreKubernetes, admin.agent.options.id, spec) };
   const state = await askRunner(admin, 'backup.state', { backup });
   const { changes } = await restoreState(admin, state, { dryRun: true, isNewCluster: true });
   if (dryRun) return { changes, plan: found.hasHomes ? await planOf(admin, found) : null };
-  const spec = { backup, cluster: found.cluster, hasHomes: found.hasHomes };
   return { changes, operation: await openOperation(admin, clusterSequence, admin.agent.options.id, spec) };
 };
 

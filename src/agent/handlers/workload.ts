@@ -100,6 +100,8 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
     jobs: known.flatMap(({ jobs }) => jobs),
     isShortened: known.some(({ isShortened }) => isShortened),
     nodes,
+    pods: known.flatMap(({ pods }) => pods),
+    podServices: known.flatMap(each => each.services),
     problems: [...problems, ...known.map(({ problem }) => problem).filter(each => each !== '')],
     jobCounts: known.flatMap(({ jobCounts }) => jobCounts),
     waitingSinceMs: Math.max(0, ...known.map(({ waitingSinceMs }) => waitingSinceMs)),

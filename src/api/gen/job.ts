@@ -26,7 +26,9 @@ import type { Load as _clusteros_v1_Load, Load__Output as _clusteros_v1_Load__Ou
 import type { MemberRecord as _clusteros_v1_MemberRecord, MemberRecord__Output as _clusteros_v1_MemberRecord__Output } from './clusteros/v1/MemberRecord.ts';
 import type { NodeUse as _clusteros_v1_NodeUse, NodeUse__Output as _clusteros_v1_NodeUse__Output } from './clusteros/v1/NodeUse.ts';
 import type { PersonUse as _clusteros_v1_PersonUse, PersonUse__Output as _clusteros_v1_PersonUse__Output } from './clusteros/v1/PersonUse.ts';
+import type { Pod as _clusteros_v1_Pod, Pod__Output as _clusteros_v1_Pod__Output } from './clusteros/v1/Pod.ts';
 import type { RecoveredJob as _clusteros_v1_RecoveredJob, RecoveredJob__Output as _clusteros_v1_RecoveredJob__Output } from './clusteros/v1/RecoveredJob.ts';
+import type { ServiceAddresses as _clusteros_v1_ServiceAddresses, ServiceAddresses__Output as _clusteros_v1_ServiceAddresses__Output } from './clusteros/v1/ServiceAddresses.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
 import type { TaskCount as _clusteros_v1_TaskCount, TaskCount__Output as _clusteros_v1_TaskCount__Output } from './clusteros/v1/TaskCount.ts';
 import type { Workload as _clusteros_v1_Workload, Workload__Output as _clusteros_v1_Workload__Output } from './clusteros/v1/Workload.ts';
@@ -67,8 +69,10 @@ export interface ProtoGrpcType {
       MemberRecord: MessageTypeDefinition<_clusteros_v1_MemberRecord, _clusteros_v1_MemberRecord__Output>
       NodeUse: MessageTypeDefinition<_clusteros_v1_NodeUse, _clusteros_v1_NodeUse__Output>
       PersonUse: MessageTypeDefinition<_clusteros_v1_PersonUse, _clusteros_v1_PersonUse__Output>
+      Pod: MessageTypeDefinition<_clusteros_v1_Pod, _clusteros_v1_Pod__Output>
       RecoveredJob: MessageTypeDefinition<_clusteros_v1_RecoveredJob, _clusteros_v1_RecoveredJob__Output>
       ReportState: EnumTypeDefinition
+      ServiceAddresses: MessageTypeDefinition<_clusteros_v1_ServiceAddresses, _clusteros_v1_ServiceAddresses__Output>
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
       TaskCount: MessageTypeDefinition<_clusteros_v1_TaskCount, _clusteros_v1_TaskCount__Output>
       Workload: MessageTypeDefinition<_clusteros_v1_Workload, _clusteros_v1_Workload__Output>

@@ -34,6 +34,7 @@ const examples = `Examples:
 interface Flags extends RepositoryFlags {
   readonly user?: string;
   readonly all: boolean;
+  readonly kubernetes: boolean;
   readonly file?: string;
   readonly from?: string;
   readonly to?: string;
@@ -53,7 +54,12 @@ export function addRestore(backup: Verb): void {
     .addHelpText('before', examples)
     .argument('[PATH]', 'a file or folder in /cluster')
     .option('--user <USER>', "restore this user's home folder")
-    .option('--all', 'restore all shared folders; in a new cluster, also the users and the settings', false)
+    .option(
+      '--all',
+      'restore all shared folders; in a new cluster, also the users, the settings and Kubernetes',
+      false,
+    )
+    .option('--kubernetes', 'create the Kubernetes objects that are missing', false)
     .option(
       '--file <FILE>',
       'restore the settings, secrets and voters from "clusterctl backup export"; - for standard input',
@@ -69,15 +75,19 @@ export function addRestore(backup: Verb): void {
 }
 
 async function restore(session: Session, flags: Flags, given: string | undefined): Promise<void> {
-  const { user, all, file, from, overwrite, dryRun, yes } = flags;
-  if ([given, user, all, file].filter(Boolean).length !== 1)
-    throw usageError('say what to restore', 'give one of PATH, --user USER, --all and --file FILE');
+  const { user, all, kubernetes, file, from, overwrite, dryRun, yes } = flags;
+  if ([given, user, all, kubernetes, file].filter(Boolean).length !== 1)
+    throw usageError(
+      'say what to restore',
+      'give one of PATH, --user USER, --all, --kubernetes and --file FILE',
+    );
   if (file) return await importState(session, flags, file);
   if (from !== undefined) {
     if (!flags.passwordFile) throw usageError('--from needs --password-file');
     await setRepository(session, flags, from, true);
     if (dryRun) return;
   }
+  if (kubernetes) return await restoreKubernetes(session, flags);
   if (all && !session.isLocalUser) {
     const backups = (await backupsOf(session)).filter(({ id, isPartial }) =>
       flags.backup ? id === flags.backup : !isPartial,
@@ -180,7 +190,7 @@ async function restoreCluster(
   const { changes, plan } = await whileReading(session, client.restoreCluster({ backup: id, dryRun: true }));
   for (const change of [...changes, ...planLines(plan)]) note(shell, change);
   const source = sourceText(shell, id, atMs);
-  const what = `This will replace the users, the settings and the accounting history with those of ${source}, and restore the files.`;
+  const what = `This will replace the users, the settings and the accounting history with those of ${source}, and restore the files and Kubernetes.`;
   if (dryRun) return note(shell, `${what} Nothing was changed.`);
   await confirm(shell, what, 'restore', yes);
   const { operation } = await whileReading(session, client.restoreCluster({ backup: id }));
@@ -189,6 +199,25 @@ async function restoreCluster(
     live: async step => (step === 'files' ? progressIn(await client.getRestoreStatus()) : ''),
   });
   await print(session, { backup: id, operation }, `Restored the cluster from ${source}.\n`);
+}
+
+async function restoreKubernetes(session: Session, { backup: wanted, dryRun, yes }: Flags): Promise<void> {
+  const { client, shell } = session;
+  const found = (await backupsOf(session)).find(({ id, isOwn, isPartial }) =>
+    wanted ? id === wanted : isOwn && !isPartial,
+  );
+  if (!found)
+    throw usageError('there is no such backup', 'add --backup with an ID from "clusterctl backup list"');
+  const source = sourceText(shell, found.id, found.atMs);
+  const what = `This will create all Kubernetes objects of ${source} that are missing, also those that somebody has deleted since.`;
+  if (dryRun) return note(shell, `${what} Nothing was changed.`);
+  await confirm(shell, what, 'restore', yes);
+  const { operation } = await whileReading(
+    session,
+    client.restoreCluster({ backup: found.id, onlyKubernetes: true }),
+  );
+  await followOperation(session, operation);
+  await print(session, { backup: found.id, operation }, `Restored the Kubernetes objects from ${source}.\n`);
 }
 
 async function importState(session: Session, { dryRun, yes }: Flags, file: string): Promise<void> {

@@ -5,6 +5,7 @@ import { installTimeoutMs } from '../limits.ts';
 import { detailFormats } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
+import { credentialFor } from './backup-repository.ts';
 import { addRecovery } from './k3s-recover.ts';
 import { addSnapshots } from './k3s-snapshots.ts';
 import { addPackages } from './package.ts';
@@ -33,14 +34,18 @@ export function addK3s(program: Verb): void {
       return code;
     });
   k3s
-    .verb('kubeconfig', 'Create a kubeconfig with administrator access.', ['table'])
+    .verb(
+      'kubeconfig',
+      'Create a kubeconfig for your laptop. It has your namespaces, or administrator access if you are root.',
+      ['table'],
+    )
     .option('--ttl <DURATION>', 'lifetime of the credential, such as 12h (maximum: 365d)', '30d')
     .option(
       '--merge',
       'merge the kubeconfig into $KUBECONFIG or ~/.kube/config instead of printing it',
       false,
     )
-    .option('--server <NAME>', 'name or ID of the server that kubectl connects to (default: any server)', '')
+    .option('--server <NAME>', 'name or ID of the server for the current context (default: any server)', '')
     .run(kubeconfig);
   addSnapshots(k3s);
   addRecovery(k3s);
@@ -52,13 +57,15 @@ interface Flags {
   readonly server: string;
 }
 
-async function kubeconfig({ client, shell }: Session, { ttl, merge, server }: Flags): Promise<void> {
+async function kubeconfig(session: Session, { ttl, merge, server }: Flags): Promise<void> {
+  const { client, shell } = session;
   const lifeMs = durationFrom('--ttl', ttl);
   const { mergeKubeconfig, readKubeconfig } = await import('../kubeconfig-file.ts');
   // Read the file first, so that no credential is created if the file turns out to be unusable.
   const file = merge ? await readKubeconfig(shell.env) : undefined;
-  const { kubeconfig, member } = await client.createKubeconfig({ member: server, lifeMs });
-  const access = `connects to ${member} and grants administrator access for ${spanText(lifeMs)}`;
+  const credential = await credentialFor(session, 'kubeconfig');
+  const { kubeconfig, member, user } = await client.createKubeconfig({ member: server, lifeMs, credential });
+  const access = `connects to ${member} and grants ${user ? `the access of ${user}` : 'administrator access'} for ${spanText(lifeMs)}`;
   if (!file) {
     shell.stdout.write(kubeconfig);
     return note(shell, `This kubeconfig ${access}. Keep it secret.`);

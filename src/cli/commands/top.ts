@@ -1,4 +1,4 @@
-// `clusterctl top`: shows the nodes and jobs, and refreshes the display until the user presses Ctrl-C.
+// `clusterctl top`: shows the nodes, jobs and pods, and refreshes the display until the user presses Ctrl-C.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askHealth } from '../../api/health.ts';
 import { type Overview, type OverviewMember, overviewOf } from '../../api/overview.ts';
@@ -53,11 +53,26 @@ const jobColumns = (nowMs: number): readonly Column<Overview['jobs'][number]>[] 
   { title: 'NODES OR REASON', cell: ({ nodes, reason }) => nodes || reason },
 ];
 
+const podColumns: readonly Column<Overview['pods'][number]>[] = [
+  { title: 'POD', widthMin: 12, cell: ({ namespace, name }) => `${namespace}/${name}` },
+  { title: 'OWNER', widthMin: 8, cell: ({ owner }) => owner },
+  { title: 'STATE', widthMin: 9, cell: ({ state }) => state },
+  { title: 'RESTARTS', cell: ({ restarts }) => String(restarts) },
+  { title: 'NODE OR REASON', cell: ({ node, why }) => [node, why].filter(Boolean).join(': ') },
+];
+
+const serviceColumns: readonly Column<Overview['podServices'][number]>[] = [
+  { title: 'SERVICE', widthMin: 12, cell: ({ namespace, name }) => `${namespace}/${name}` },
+  { title: 'OWNER', widthMin: 8, cell: ({ owner }) => owner },
+  { title: 'OPEN TO', cell: ({ isOnTailnet }) => (isOnTailnet ? 'tailnet' : 'members') },
+  { title: 'ADDRESSES', cell: ({ addresses }) => addresses.join(' ') },
+];
+
 export function addTop(program: Verb): void {
   program
     .verb(
       'top',
-      'Show the job queue and the load on each member. Refreshes until you press Ctrl-C.',
+      'Show the job queue, the pods and the load on each member. Refreshes until you press Ctrl-C.',
       detailFormats,
     )
     .run(top);
@@ -98,6 +113,8 @@ function textOf(overview: Overview): string {
     tableText(nodeColumns)(members),
     `\nJobs: ${jobsRunning} running, ${jobsWaiting} waiting.\n`,
     jobs.length === 0 ? '' : tableText(jobColumns(atMs))(jobs),
+    overview.pods.length === 0 ? '' : `\n${tableText(podColumns)(overview.pods)}`,
+    overview.podServices.length === 0 ? '' : `\n${tableText(serviceColumns)(overview.podServices)}`,
     ...problems.map(each => `${plain(each)}\n`),
   ].join('');
 }

@@ -4,7 +4,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { pieceOf } from '../../host/pieces.ts';
 import { Task } from '../../host/tasks.ts';
-import { accountsInBackup, ownClusters, stateInBackup } from '../../model/backup.ts';
+import { accountsInBackup, objectsInBackup, ownClusters, stateInBackup } from '../../model/backup.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Account, InputOf } from '../../model/tasks.ts';
 import { settingsIn as usersIn } from '../../model/users.ts';
@@ -78,6 +78,10 @@ export function restoreRequests(
       (await extract(host, await viewAt(host, version), backup, accountsInBackup)) !== undefined,
     'backup.accounts': (host, { offset }) =>
       pieceOf(host, extractedAt(new Task(host, 'extract'), accountsInBackup), offset),
+    'backup.extractObjects': async (host, { version, backup }) =>
+      (await extract(host, await viewAt(host, version), backup, objectsInBackup)) !== undefined,
+    'backup.objects': (host, { offset }) =>
+      pieceOf(host, extractedAt(new Task(host, 'extract'), objectsInBackup), offset),
     async 'backup.restore'(host, { version, operation, uid, ...request }) {
       const input = async () => {
         const view = await viewAt(host, version);

@@ -5,8 +5,10 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { fromPieces } from '../../host/pieces.ts';
 import { Task } from '../../host/tasks.ts';
+import { coordinatorOf, readyServers } from '../../integrations/k3s/view.ts';
 import {
   accountsInBackup,
+  objectsInBackup,
   type RecordKey,
   recordOf,
   secretOf,
@@ -34,7 +36,7 @@ import { targetProblem } from './target.ts';
 export type RunnerParts = Pick<Context, 'record' | 'stateBackup' | 'counterparts' | 'trustedMs'>;
 
 /** A request to a member ends after 150 s. */
-const accountsTimeoutMs = 100_000;
+const dumpTimeoutMs = 100_000;
 const sampleFolder = '/var/cache/clusteros-restic/sample';
 const skipped = [
   sharedMark,
@@ -70,6 +72,11 @@ function sourceIn(view: ClusterView): Shared {
 const orFailure = <Status>(status: Promise<Status>) =>
   status.catch(error => ({ state: 'failed' as const, text: oneLine(messageOf(error)), result: undefined }));
 
+async function saveDump(host: Host, file: string, content: Uint8Array): Promise<void> {
+  await host.ensureFolder(dirname(file), { mode: 0o700 });
+  await host.writeFile(file, content, { mode: 0o600, isVolatile: true });
+}
+
 export const restoreTask = (host: Host, uid: number) => new Task(host, 'restore', `restore-${uid}`);
 
 export class Runner {
@@ -88,12 +95,15 @@ export class Runner {
     const noteFile = `${task.folder}/omitted`;
     const input = async () => {
       const [repository, source] = [await repositoryOf(host, view), sourceIn(view)];
-      const lacking = await this.#fetchAccounts(
-        host,
-        view,
-        `${task.folder}/${snapshotTop}${accountsInBackup}`,
-      );
-      await host.writeFile(noteFile, lacking, { mode: 0o600, isVolatile: true });
+      const top = `${task.folder}/${snapshotTop}`;
+      const lacking = await Promise.all([
+        this.#fetchAccounts(host, view, top + accountsInBackup),
+        this.#fetchObjects(host, view, top + objectsInBackup),
+      ]);
+      await host.writeFile(noteFile, lacking.filter(Boolean).join(', and '), {
+        mode: 0o600,
+        isVolatile: true,
+      });
       return {
         repository,
         cluster: view.clusterId,
@@ -190,13 +200,29 @@ export class Runner {
     if (!holder) return '';
     try {
       const ask = (offset: number) =>
-        this.#parts.counterparts.ask(holder, 'slurm.accounts', { offset }, accountsTimeoutMs);
-      const content = await fromPieces(ask);
-      await host.ensureFolder(dirname(file), { mode: 0o700 });
-      await host.writeFile(file, content, { mode: 0o600, isVolatile: true });
+        this.#parts.counterparts.ask(holder, 'slurm.accounts', { offset }, dumpTimeoutMs);
+      await saveDump(host, file, await fromPieces(ask));
       return '';
     } catch (error) {
       return `the latest accounting history (${messageOf(error)})`;
+    }
+  }
+
+  /** Like {@link #fetchAccounts}, for the objects of Kubernetes. */
+  async #fetchObjects(host: Host, view: ClusterView, file: string): Promise<string> {
+    if (!coordinatorOf(view)) return '';
+    const [{ counterparts }, [server]] = [this.#parts, readyServers(view)];
+    try {
+      const omitted = server && (await counterparts.ask(server, 'k3s.exportObjects', null, dumpTimeoutMs));
+      if (!server || omitted === undefined) throw new Error('no server has exported them');
+      await saveDump(
+        host,
+        file,
+        await fromPieces(offset => counterparts.ask(server, 'k3s.objects', { offset }, dumpTimeoutMs)),
+      );
+      return omitted;
+    } catch (error) {
+      return `the latest Kubernetes objects (${messageOf(error)})`;
     }
   }
 

@@ -4,14 +4,17 @@ import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { apiPort, kubeletPort, roles } from '../../integrations/k3s/names.ts';
+import { coordinatorOf, holdersOf, isHere, readyServers } from '../../integrations/k3s/view.ts';
 import { followServer } from '../../integrations/nfs/client.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
-import { type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
+import { type KubernetesPolicy, type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
 import type { StoragePolicy } from '../../integrations/nftables/storage-rules.ts';
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
 import { isIpv4 } from '../../model/home.ts';
+import { keeperReport } from '../../model/namespaces.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
@@ -100,7 +103,12 @@ class FirewallRole implements RoleGroup {
         .map(({ number }) => number);
       await keepUfw(
         host,
-        rulesFor({ ...policy, members: policy.members.filter(ip => !host.interfaceWith(ip)), ports }),
+        rulesFor({
+          ...policy,
+          hasKubernetes: canRun(own, 'k3s'),
+          members: policy.members.filter(ip => !host.interfaceWith(ip)),
+          ports,
+        }),
       );
       // An agent that was started from a shell could not start there again if its own ports were reserved.
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
@@ -132,7 +140,9 @@ class FirewallRole implements RoleGroup {
       reserved: ports.filter(({ protocol }) => protocol === 'tcp').map(({ number }) => number),
       daemonIds: [0, Number(this.#slurmId ?? 0)],
       userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
-      hasKubernetes: canRun(own, 'k3s'),
+      ...((canRun(own, 'k3s') || coordinatorOf(view)) && {
+        kubernetes: kubernetesPolicy(view, ownIp, this.#agentPorts),
+      }),
       containerBridges: await containerBridges(host),
       ...(view.storage.volume && isIpv4(own.ip) && { storage: storagePolicy(view) }),
     };
@@ -144,6 +154,25 @@ const containerBridges = async (host: Host) =>
   (await host.listFolder('/sys/class/net'))
     .filter(name => /^(br-[0-9a-f]{12}|docker_gwbridge|(cni-)?podman\d+)$/.test(name))
     .toSorted();
+
+function kubernetesPolicy(view: ClusterView, ownIp: string, ports: Context['ports']): KubernetesPolicy {
+  const ready = readyServers(view);
+  // A server has no report for a moment after its agent has restarted.
+  const reachable = holdersOf(view, roles.server)
+    .map(({ member }) => member)
+    .filter(isHere);
+  const servers = [...ready.filter(({ id }) => id === view.self.id), ...ready, ...reachable];
+  const all = view.nodes.flatMap(each => [...agentPorts(each, ports), ...servicePorts(view, each)]);
+  return {
+    ownIp,
+    serverIp: isIpv4(ownIp) ? servers.map(({ ip }) => ip).find(isIpv4) : undefined,
+    apiPort,
+    // Pods use the API with their service accounts. A member that has no address yet has no port.
+    closed: [...all, ...helperPorts].filter(({ number }) => number !== apiPort && number > 0),
+    kubeletPort,
+    collectors: view.nodes.flatMap(each => keeperReport(each)?.status?.addresses?.filter(isIp) ?? []),
+  };
+}
 
 function storagePolicy(view: ClusterView): StoragePolicy {
   const members = view.nodes.filter(({ ip }) => isIpv4(ip));

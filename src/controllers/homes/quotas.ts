@@ -5,7 +5,9 @@ import type { Host } from '../../host/host.ts';
 import { Task } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { exportedFolder, volumeFolder, volumeUnit } from '../../integrations/nfs/server.ts';
-import { type HomeUsage, probeFolder } from '../../model/home.ts';
+import { type HomeUsage, probeFolder, volumesFolder } from '../../model/home.ts';
+import { service as k3s } from '../../model/k3s.ts';
+import { tenantsIn } from '../../model/namespaces.ts';
 import { capacityGib } from '../../model/placement.ts';
 import type { InputOf, WantedFolder } from '../../model/tasks.ts';
 import { noUsers, quotaBytes, settingsIn } from '../../model/users.ts';
@@ -36,6 +38,9 @@ export function limitsOf(view: ClusterView, folders: readonly WantedFolder[], ar
     defaultBytes: usual,
     defaultInodes: Math.floor((inodeShare * capacity) / 512),
     folders: folders.filter(hasQuota).map(each => ({ ...each, bytes: bytesOf(ownerOf(each)) || usual })),
+    volumes: view.assignments.some(({ service }) => service === k3s)
+      ? tenantsIn(view).map(({ namespace, id }) => ({ path: `${volumesFolder}/${namespace}`, id }))
+      : [],
     // What somebody was given on purpose counts for more than the default.
     people: users.map(user => {
       const given = [user, ...projects.filter(({ members }) => members.includes(user.name))].map(bytesOf);

@@ -6,7 +6,7 @@ import { service } from '../../model/k3s.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Definition, Warning } from '../../reconcile/definition.ts';
 import { folders, isImageArchive, serverToken } from './names.ts';
-import { imageSyncWarnings } from './node/power-cut.ts';
+import { templateWarnings } from './node/power-cut.ts';
 
 export const k3s: Definition = {
   name: service,
@@ -21,7 +21,7 @@ export const k3s: Definition = {
     warnings: async (host, timeoutMs) => [
       ...(await routeWarnings(host, timeoutMs)),
       ...(await imageWarnings(host).catch(cannotCheck('the container images'))),
-      ...(await imageSyncWarnings(host).catch(cannotCheck('the containerd template'))),
+      ...(await templateWarnings(host).catch(cannotCheck('the containerd template'))),
     ],
   },
   async create(context) {

@@ -1,12 +1,12 @@
 // The Kubernetes integration: wires up its components and handles requests from other members.
 
 import { service } from '../../model/k3s.ts';
-import type { Workload } from '../../model/workload.ts';
 import type { Datastore, Integration } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
 import type { Kube } from './api/kube-client.ts';
 import { hasRole } from './api/member-requests.ts';
+import { backupRequests } from './backup/objects.ts';
 import { idleReason, k3sCapabilities } from './capabilities.ts';
 import { settingsValidator } from './config/settings-check.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
@@ -19,6 +19,7 @@ import { Restarts } from './node/restarts.ts';
 import { NodeRoles } from './node-roles.ts';
 import { operatorRequests } from './operator-requests.ts';
 import { holdersOf } from './view.ts';
+import { workloadOf } from './workload.ts';
 
 const datastore: Datastore = {
   idleReason,
@@ -62,28 +63,17 @@ export function k3sIntegration(
     datastore,
     withdraw: host => withdrawK3s(host, markFile, wallMs()),
     requests: {
-      'k3s.workload': () => workloadOf(kube),
+      'k3s.workload': () => workloadOf(kube, wallMs()),
       'k3s.node': (_host, _request, asker) => coordinator.statusOf(asker),
       'k3s.booking': (_host, { name }) => kube.bookingOn(name),
       'k3s.admit': (host, { role }, asker) => coordinator.admit(host, asker, role),
       'k3s.hasRole': async (_host, { token }, asker) => hasRole(nodeRoles.lastView, asker, token),
-      ...operatorRequests(markFile, () => {
+      ...backupRequests(kube.objects, counterparts),
+      ...operatorRequests(markFile, kube.objects, () => {
         if (!nodeRoles.lastView) throw new Error('the agent has just started: try again in a moment');
         return { ...nodeRoles.lastView, wallMs: wallMs() };
       }),
     },
     roleGroups: [nodeRoles, coordinator],
   };
-}
-
-/** Lists the Kubernetes nodes and their pods. @throws ServiceError when the Kubernetes API does not respond */
-async function workloadOf(kube: Kube): Promise<Partial<Workload>> {
-  const nodes = await kube.nodes();
-  const kubernetesNodes = await Promise.all(
-    nodes.map(async ({ name, ready }) => {
-      const pods = (await kube.podsOn(name)).filter(({ kind }) => kind !== 'ended');
-      return { name, ready, pods: pods.map(each => `${each.namespace}/${each.name}`).sort() };
-    }),
-  );
-  return { kubernetesNodes };
 }

@@ -64,10 +64,17 @@ export const resetTimeoutMs = 600_000;
 export const copyTimeoutMs = 600_000;
 /** Timeout for `k3s etcd-snapshot save`, which writes the whole datastore. */
 export const snapshotTimeoutMs = 120_000;
-/** Maximum lifetime of an administrator credential. k3s's own credential has the same lifetime. */
+/** Maximum lifetime of the token in a kubeconfig. k3s's own credential has the same lifetime. */
 export const credentialLifeMaxMs = 365 * 86_400_000;
-/** Amount of time by which new credentials are backdated, to allow for clock skew. */
-export const credentialBackdateMs = 300_000;
+/** Kubernetes issues no token for less. */
+export const credentialLifeMinMs = 600_000;
+/**
+ * How long pods stay on a node that has been unreachable for the 50 s that Kubernetes waits anyway. The default is 300 s. By then, NFS has
+ * released the node's locks, and most gaps in a WiFi are over.
+ */
+export const unreachableToleranceS = 60;
+/** Processes and threads in one pod. A fork bomb must leave some for the machine. */
+export const podPidsMax = 8192;
 /** How far in advance to warn that a certificate will expire. On startup, k3s renews any certificate that expires within this period. */
 export const certificateWarningMs = 120 * 86_400_000;
 /** How long the coordinator must be unreachable before its role moves. Pods do not need the coordinator, and a move interrupts the join or drain that it is running. */

@@ -1,28 +1,41 @@
 // Runs on a k3s server and handles operator requests for a kubeconfig, etcd snapshots or the state of the datastore. The operator can send
 // these requests through any member.
 
+import { stringify } from 'yaml';
 import type { Host } from '../../host/host.ts';
+import { kubeconfigOf } from '../../model/kubeconfig.ts';
+import { tenantsIn } from '../../model/namespaces.ts';
 import type { AnswerTo } from '../../model/requests.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
+import type { Objects } from './api/objects.ts';
 import { logEndOf } from './datastore/etcd-log.ts';
-import { commandTimeoutMs, credentialLifeMaxMs, snapshotTimeoutMs } from './limits.ts';
+import { commandTimeoutMs, credentialLifeMaxMs, credentialLifeMinMs, snapshotTimeoutMs } from './limits.ts';
 import { folders, roles } from './names.ts';
 import { urlOf } from './node/config-file.ts';
 import { errorFrom } from './node/failures.ts';
 import { readInstallation } from './node/installation-record.ts';
 import { isRunning } from './node/service-unit.ts';
-import { kubeconfig } from './server/admin-credential.ts';
-import { ownRole } from './view.ts';
+import { newCredential } from './tenants/credentials.ts';
+import { holdersOf, ownRole } from './view.ts';
 
-export const operatorRequests = (markFile: string, currentView: () => ClusterView) =>
+export const operatorRequests = (markFile: string, objects: Objects, currentView: () => ClusterView) =>
   ({
-    async 'k3s.kubeconfig'(host, { lifeMs }) {
-      if (!Number.isInteger(lifeMs) || lifeMs < 1000 || lifeMs > credentialLifeMaxMs)
-        throw new Error('invalid credential lifetime: must be between 1 second and 365 days');
-      const { clusterName: name, self, wallMs: nowMs } = currentView();
-      return await kubeconfig(host, { name, server: urlOf(self.ip), lifeMs, nowMs });
+    async 'k3s.kubeconfig'(host, { lifeMs, uid }) {
+      if (!Number.isInteger(lifeMs) || lifeMs < credentialLifeMinMs || lifeMs > credentialLifeMaxMs)
+        throw new Error('invalid credential lifetime: must be between 10 minutes and 365 days');
+      const view = currentView();
+      const user = tenantsIn(view).find(({ kind, id }) => kind === 'user' && id === uid);
+      if (uid !== 0 && !user) throw new Error('only the users of the cluster have a namespace');
+      const others = holdersOf(view, roles.server).filter(({ node }) => node !== view.self.id);
+      const servers = [view.self, ...others.map(({ member }) => member)].map(({ name, ip }) => ({
+        name: `${view.clusterName}-${name}`,
+        url: urlOf(ip),
+      }));
+      return stringify(
+        kubeconfigOf(view.clusterName, await newCredential(host, objects, user, lifeMs), servers),
+      );
     },
     async 'k3s.saveSnapshot'(host, { name }) {
       await saveSnapshot(host, name);

@@ -2,7 +2,8 @@
 // not override another table, so the rules of ufw, Docker and Tailscale still apply. Pure.
 import { confMark } from '../../host/file-text.ts';
 import { firstUserId } from '../../host/limits.ts';
-import { type StoragePolicy, storageChains } from './storage-rules.ts';
+import { apiIp } from '../../model/namespaces.ts';
+import { type Chain, type StoragePolicy, storageChains } from './storage-rules.ts';
 
 export const table = 'inet clusteros';
 
@@ -23,11 +24,24 @@ export interface Policy {
   readonly daemonIds: readonly number[];
   /** UIDs of the cluster's users. The LAN cannot reach their programs, whichever port they use. */
   readonly userIds: readonly number[];
-  readonly hasKubernetes: boolean;
+  /** Absent unless this machine can run pods, or another member does. */
+  readonly kubernetes?: KubernetesPolicy;
   /** The bridges of Docker's networks on this machine, besides docker0. */
   readonly containerBridges?: readonly string[];
   /** Absent unless the cluster has a replicated storage. */
   readonly storage?: StoragePolicy;
+}
+
+export interface KubernetesPolicy {
+  readonly ownIp: string;
+  /** The server that gets this machine's requests to `apiIp`; undefined if there is none. */
+  readonly serverIp: string | undefined;
+  readonly apiPort: number;
+  /** Ports that pods must not reach on any member. */
+  readonly closed: readonly Port[];
+  readonly kubeletPort: number;
+  /** The addresses of the pods that collect the kubelets' metrics. */
+  readonly collectors: readonly string[];
 }
 
 const tailnetRanges = ['100.64.0.0/10', 'fd7a:115c:a1e0::/48'];
@@ -53,10 +67,7 @@ export function rulesetText(policy: Policy): string {
     ...rationRules(policy).map(rule => `    ${rule}`),
     '  }',
     ...chain('output', 'filter hook output priority filter', outputRules(policy)),
-    // Kubernetes forwards these connections to pods, so they never reach the input chain.
-    ...(policy.hasKubernetes
-      ? chain('node_ports', 'filter hook prerouting priority dstnat - 1', nodePortRules(policy))
-      : []),
+    ...(policy.kubernetes ? kubernetesChains(policy, policy.kubernetes) : []).flatMap(each => chain(...each)),
     ...(policy.storage
       ? storageChains(policy.storage, policy.hasTailnet ? policy.device : undefined)
       : []
@@ -129,6 +140,47 @@ function rationRules({ userIds }: Policy): readonly string[] {
   return owners.flatMap(owner => [`${owner}limit rate 5/second burst 30 packets return`, `${owner}drop`]);
 }
 
+function kubernetesChains(policy: Policy, kubernetes: KubernetesPolicy): readonly Chain[] {
+  const { ownIp, serverIp, apiPort } = kubernetes;
+  const whileServed = (rule: string) => (serverIp ? [rule] : []);
+  return [
+    // Kubernetes forwards these connections to pods, so they never reach the input chain.
+    ['node_ports', 'filter hook prerouting priority dstnat - 1', nodePortRules(policy)],
+    // By now, the address of a service has been translated, and the pod's own is not masqueraded yet.
+    ['pods', 'filter hook prerouting priority dstnat + 1', podRules(policy, kubernetes)],
+    [
+      'api_server',
+      'nat hook output priority -101',
+      whileServed(`ip daddr ${apiIp} tcp dport ${apiPort} dnat ip to ${serverIp}`),
+    ],
+    ['api_source', 'nat hook postrouting priority 99', whileServed(`ip saddr ${apiIp} snat ip to ${ownIp}`)],
+  ];
+}
+
+/** Another member sees a pod's packets with this member's address, so only the sender can stop them. Users can undo a NetworkPolicy. */
+function podRules(
+  { members, otherAddresses }: Policy,
+  { closed, kubeletPort, collectors }: KubernetesPolicy,
+): readonly string[] {
+  const targets = ['fib daddr type local', ...addressIn([...members, ...otherAddresses], 'out')];
+  const ports = (['tcp', 'udp'] as const).flatMap(protocol =>
+    oneOf(
+      `${protocol} dport`,
+      closed.filter(each => each.protocol === protocol).map(({ number }) => number),
+    ),
+  );
+  return [
+    `${podDevices.map(each => `iifname != "${each}"`).join(' ')} accept`,
+    'ct direction reply accept',
+    // Link-local addresses would get around the network policies.
+    'iifname "cni0" meta nfproto ipv6 drop',
+    // An NFS server takes such a port as proof that the member's kernel is asking.
+    'meta l4proto { tcp, udp } th sport < 1024 drop',
+    ...addressIn(collectors, 'in').map(match => `${match} tcp dport ${kubeletPort} accept`),
+    ...targets.flatMap(target => ports.map(each => `${target} ${each} drop`)),
+  ];
+}
+
 function nodePortRules(policy: Policy): readonly string[] {
   return [
     // The answers to a pod's own connections can arrive at any port, because the pod's address is masqueraded.
@@ -140,15 +192,16 @@ function nodePortRules(policy: Policy): readonly string[] {
 
 type Direction = 'in' | 'out';
 
-/** Matches for the packets from, or to, peers that may use every port: this machine, its containers, the members and trusted networks. */
+/** Matches for the packets from, or to, peers that may use every port: this machine, its containers, the members and trusted networks.
+ * The chain `pods` has dropped what a pod must not send. */
 function insiders(
-  { device, hasTailnet, members, trustedNetworks, hasKubernetes, containerBridges = [] }: Policy,
+  { device, hasTailnet, members, trustedNetworks, kubernetes, containerBridges = [] }: Policy,
   way: Direction,
 ): readonly string[] {
   // Any machine on a LAN can use a member's address as its sender address, but it cannot send through the tailnet's interface.
   const via = hasTailnet && device !== undefined ? `${deviceIs(device, way)} ` : '';
   return [
-    ...['lo', 'docker0', ...containerBridges, ...(hasKubernetes ? podDevices : [])].map(each =>
+    ...['lo', 'docker0', ...containerBridges, ...(kubernetes ? podDevices : [])].map(each =>
       deviceIs(each, way),
     ),
     ...addressIn(members, way).map(match => `${via}${match}`),

@@ -14,7 +14,7 @@ export interface StoragePolicy {
 
 export const storageInputChain = 'storage_input';
 
-type Chain = readonly [name: string, kind: string, rules: readonly string[]];
+export type Chain = readonly [name: string, kind: string, rules: readonly string[]];
 
 const setOf = (values: readonly (string | number)[]) => `{ ${[...new Set(values)].sort().join(', ')} }`;
 

@@ -3,8 +3,6 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { connectByLan, documentedReachOf, reachOf, sockets } from '../../harness/cluster/documented-ports.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
-import { buildFolder } from '../../harness/k3s/build.ts';
 import {
   addAgents,
   configure,
@@ -27,7 +25,6 @@ import { waitFor } from '../../harness/wait-for.ts';
 const test = testUnless(missingForK3s(), 900_000);
 const cluster = k3sCluster();
 after(() => cluster.stop());
-const guide = new Guide('faults/k3s/k3s.test.ts');
 
 const first = (): Host => cluster.lab.host('node-a');
 
@@ -207,16 +204,7 @@ test('`k3s kubeconfig` creates credentials that also work on an agent', async ()
   assert.match((await host.run(['stat', '-c', '%a', '/run/home/.kube/config'])).stdout, /^600$/m);
   const again = await ctl(host, ['k3s', 'kubeconfig', '--ttl', '12h']);
   assert.equal(again.exitCode, 0, again.stderr);
-  assert.ok(again.stdout.includes('client-certificate-data'));
-});
-
-test('the documented kubectl commands create a service', async () => {
-  const kubeconfig = await done(first(), ['k3s', 'kubeconfig']);
-  first().writeFile('/run/home/kubeconfig', kubeconfig, { mode: 0o600 });
-  const output = await guide.follow('Use kubectl', shellOn(first(), '/run/home', `${buildFolder()}/bin`));
-  assert.match(output, /^hello +NodePort .* 80:3\d{4}\/TCP/m);
-  await kubectl(await aServer(), ['delete', 'deployment,service', 'hello']);
-  guide.assertFinished();
+  assert.ok(again.stdout.includes('token: '));
 });
 
 test('a snapshot can be saved and listed', async () => {

@@ -64,17 +64,7 @@ test('add Kubernetes', async () => {
     await guide.follow('Add Kubernetes', on(laptop), { values: { atlas: host.ip } });
   }
   await untilReady();
-  assert.match(await guide.follow('k3s kubectl', on(server)), /kubectl controls/);
   assert.equal(await kubectl('get', 'nodes', '-o', 'name'), 'node/node-a\nnode/node-b\n');
-});
-
-test('get a kubeconfig over SSH', async () => {
-  await guide.follow('(umask 077; ssh root@atlas clusterctl k3s kubeconfig > kubeconfig)', on(laptop), {
-    // The package is not installed, so clusterctl is not in the PATH of an SSH session.
-    values: { atlas: server.ip, clusterctl: `${programsPath}/bin/clusterctl` },
-  });
-  agent.writeFile('/root/kubeconfig', laptop.readFile('/root/kubeconfig'), { mode: 0o600 });
-  await done(agent, ['k3s', 'kubectl', '--kubeconfig=/root/kubeconfig', 'get', 'nodes']);
 });
 
 test('restart k3s, as after an upgrade', async () => {

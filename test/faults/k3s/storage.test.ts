@@ -1,4 +1,4 @@
-// Checks that the real k3s applies the manifest of the StorageClass `home`, and deletes its objects when the home folders are no longer
+// Checks that the real k3s applies the manifest of the StorageClass `shared`, and deletes its objects when the home folders are no longer
 // shared. test/vm/disk/kubernetes.test.ts runs pods that use the class.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
@@ -18,7 +18,7 @@ const test = testUnless(missingForK3s(), 600_000);
 let lab: Lab | undefined;
 after(() => lab?.stop());
 
-const objects = ['storageclass/home', 'deployment/home-provisioner', 'configmap/home-provisioner'];
+const objects = ['storageclass/shared', 'deployment/home-provisioner', 'configmap/home-provisioner'];
 
 /** Waits until k3s has created or deleted all objects of the manifest. */
 async function untilObjects(server: Host, exist: boolean): Promise<void> {
@@ -34,7 +34,7 @@ async function untilObjects(server: Host, exist: boolean): Promise<void> {
   );
 }
 
-test('k3s creates the StorageClass home, and deletes it again', async () => {
+test('k3s creates the StorageClass shared, and deletes it again', async () => {
   lab = await Lab.start({ hosts: 1 });
   const [server] = lab.hosts as [Host];
   await startByHand(server, 'server', { token: 'secret-of-the-lab' });

@@ -63,9 +63,16 @@ for (const [rank, role] of accessRoles.entries())
     const caller: Caller = { name: 'ada', grantee: 'ada', role, account: '' };
     // A viewer without an account owns no jobs.
     if (role === 'viewer') wanted.push('CancelJob');
-    // Without a munge credential, only an administrator may ask about backups, or repair a project.
+    // Without a munge credential, only an administrator may ask about backups, repair a project or get a kubeconfig.
     if (role !== 'administrator')
-      wanted.push('ListBackups', 'ListVersions', 'RestoreFiles', 'GetRestoreStatus', 'RepairProject');
+      wanted.push(
+        'ListBackups',
+        'ListVersions',
+        'RestoreFiles',
+        'GetRestoreStatus',
+        'RepairProject',
+        'CreateKubeconfig',
+      );
     assert.deepEqual(await refusedTo(t, async () => caller), wanted.sort());
   });
 

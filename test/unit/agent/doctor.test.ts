@@ -235,6 +235,8 @@ test('a check that only warns does not stop the later checks', async t => {
 
 const images = '/var/lib/rancher/k3s/agent/images';
 const archive = `${images}/k3s-airgap-images-amd64.tar.zst`;
+const restartPlugin = 'io.containerd.monitor.container.v1.restart';
+const noRestarts = `disabled_plugins = ["${restartPlugin}"]\n`;
 const template = '/var/lib/rancher/k3s/agent/etc/containerd/config.toml.tmpl';
 const noImages = (text: string) =>
   note(
@@ -278,10 +280,23 @@ const hostChanges: readonly [string, (host: MemoryHost) => unknown, Finding][] =
     noRoute,
   ],
   ['no program "ip"', host => host.programs.delete('ip'), ready],
-  ['a containerd template that syncs images', host => host.put(template, '  sync_fs = true\n'), ready],
+  [
+    'a containerd template that syncs images',
+    host => host.put(template, `${noRestarts}  sync_fs = true\n`),
+    ready,
+  ],
+  [
+    "a containerd template that obeys an image's labels",
+    host => host.put(template, '  sync_fs = true\n'),
+    note(
+      'k3s',
+      "server ready; a user's image can run a program as root",
+      `add ${restartPlugin} to disabled_plugins in ${template}`,
+    ),
+  ],
   [
     'a containerd template that does not sync images',
-    host => host.put(template, '# sync_fs = true\n'),
+    host => host.put(template, `${noRestarts}# sync_fs = true\n`),
     note(
       'k3s',
       'server ready; a power cut can damage new container images',

@@ -80,7 +80,7 @@ const ask = (context: AdminContext, ids = ['a', 'b']) =>
     ids.map(id => viewNode({ id, name: names[id] ?? '' })),
     unavailable('nobody-answers', 'no server'),
     'k3s.kubeconfig',
-    { lifeMs: 1000 },
+    { lifeMs: 1000, uid: 0 },
   );
 const failing = (code: status, message: string) => () =>
   Promise.reject(Object.assign(new Error(message), { code }));

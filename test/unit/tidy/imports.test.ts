@@ -71,7 +71,7 @@ const rules: Readonly<Record<string, Rule>> = {
 const stores = new Set(['src/membership/table-store.ts', 'src/election/log-store.ts']);
 /** The clients that speak to an outside system over a socket of their own. */
 const clients = new Set([
-  'src/integrations/k3s/api/kube-client.ts',
+  'src/integrations/k3s/api/https.ts',
   'src/integrations/tailscale/local-api.ts',
   'src/integrations/tailscale/auth-key.ts',
 ]);

@@ -230,7 +230,7 @@ function sharedVolume(): object {
   const claim = 'shared';
   const metadata = { name: claim };
   const spec = {
-    storageClassName: 'home',
+    storageClassName: 'shared',
     accessModes: ['ReadWriteMany'],
     resources: { requests: { storage: '1Gi' } },
   };

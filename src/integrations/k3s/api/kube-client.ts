@@ -1,14 +1,10 @@
 // The client for the Kubernetes API, k3s and etcd on this machine. Every failure is a ServiceError: `api-unreachable` (temporary) or
 // `api-refused`.
-import { readFile } from 'node:fs/promises';
-import { type RequestOptions, request } from 'node:https';
-import { text as textOf } from 'node:stream/consumers';
-import { parse } from 'yaml';
 import { z } from 'zod';
-import { messageOf, oneLine, ServiceError } from '../../../model/service-error.ts';
-import { apiTimeoutMs } from '../limits.ts';
-import { files, folders } from '../names.ts';
+import { oneLine } from '../../../model/service-error.ts';
 import { bookingFrom, nodeResources, podResources } from './booking.ts';
+import { administratorIn, ask, etcdIn, HttpError, onStatus } from './https.ts';
+import { objectClient } from './objects.ts';
 
 const strings = z.record(z.string(), z.string()).default({});
 const taint = z.object({ key: z.string(), value: z.string().default(''), effect: z.string() });
@@ -101,9 +97,6 @@ export interface EtcdMember {
   readonly isLearner: boolean;
 }
 
-/** URL and credentials for a server on this machine. */
-type Access = RequestOptions & { readonly server: string };
-
 export type Kube = ReturnType<typeof kubeClient>;
 
 /** @param root prefix for the paths of all k3s files */
@@ -111,6 +104,7 @@ export const kubeClient = (root = '') => ({
   ...kubernetesCalls(root),
   ...healthCalls(root),
   ...datastoreCalls(root),
+  objects: objectClient(root),
   /** What Kubernetes offers or uses on a node, whichever is more. */
   async bookingOn(node: string) {
     const get = <Value>(path: string, shape: z.ZodType<Value>) =>
@@ -173,6 +167,8 @@ function kubernetesCalls(root: string) {
     },
     /** Ignores PodDisruptionBudgets. */
     deletePod: (pod: KubePod): Promise<void> => remove(pathOf(pod)),
+    /** Frees the name of a pod without waiting for its kubelet. */
+    forgetPod: (pod: KubePod): Promise<void> => remove(`${pathOf(pod)}?gracePeriodSeconds=0`),
     async changeNode(name: string, change: NodeChange): Promise<void> {
       const { labels, annotations, unschedulable, taints } = change;
       const patch = { metadata: { labels, annotations }, spec: { unschedulable, taints } };
@@ -251,97 +247,6 @@ function datastoreCalls(root: string) {
 const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 const pathOf = ({ namespace, name }: KubePod) => `/api/v1/namespaces/${namespace}/pods/${name}`;
 const listOf = <Item>(item: z.ZodType<Item>) => z.object({ items: z.array(item) });
-
-/** Returns the URL of the Kubernetes API and the k3s administrator credentials. */
-async function administratorIn(root: string): Promise<Access> {
-  const { clusters, users } = parse(await readFile(`${root}${files.kubeconfig}`, 'utf8'));
-  const [{ cluster }, { user }] = [clusters[0], users[0]];
-  const decoded = (data: string) => Buffer.from(data, 'base64');
-  return {
-    server: cluster.server,
-    ca: decoded(cluster['certificate-authority-data']),
-    cert: decoded(user['client-certificate-data']),
-    key: decoded(user['client-key-data']),
-  } as Access;
-}
-
-/**
- * Returns the URL and credentials for etcd's JSON gateway (k3s, pkg/etcd, listenClientHTTPURLs). The gateway encodes 64-bit numbers as
- * strings.
- */
-async function etcdIn(root: string): Promise<Access> {
-  const read = (name: string) => readFile(`${root}${folders.data}/server/tls/etcd/${name}`);
-  const [ca, cert, key] = await Promise.all(['server-ca.crt', 'client.crt', 'client.key'].map(read));
-  return { server: 'https://127.0.0.1:2382', ca, cert, key } as Access;
-}
-
-/** An error response. */
-class HttpError extends ServiceError {
-  readonly status: number;
-  readonly text: string;
-
-  constructor(what: string, status: number, text: string) {
-    const { data } = z.object({ message: z.string().min(1) }).safeParse(jsonIn(text));
-    const message = data?.message ?? `HTTP status ${status} ${text}`;
-    // Status 500 normally indicates a temporary problem, but etcd also uses it to reject a change (etcd v3.6.7).
-    const isRefused = (status < 500 && status !== 429) || /re-configuration failed/.test(message);
-    super(isRefused ? 'api-refused' : 'api-unreachable', false, `${what} failed: ${message}`, true);
-    this.status = status;
-    this.text = text;
-  }
-}
-
-/** Creates an error handler that returns `value` for errors with this HTTP status. */
-const onStatus =
-  <Value>(status: number, value: Value) =>
-  (error: unknown): Value => {
-    if (error instanceof HttpError && error.status === status) return value;
-    throw error;
-  };
-
-/** @param what method and path, such as `GET /api/v1/nodes` */
-async function ask<Value = unknown>(
-  access: () => Promise<Access>,
-  what: string,
-  { shape, body }: { readonly shape?: z.ZodType<Value> | undefined; readonly body?: object | undefined },
-): Promise<Value> {
-  const [method = '', path = ''] = what.split(' ');
-  const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-  try {
-    const { server, ...options } = await access();
-    const headers = { 'content-type': type };
-    const { status, text } = await exchange(`${server}${path}`, { ...options, method, headers }, body);
-    if (status >= 300) throw new HttpError(what, status, text);
-    return (shape ?? z.unknown()).parse(jsonIn(text)) as Value;
-  } catch (error) {
-    if (error instanceof ServiceError) throw error;
-    throw new ServiceError('api-unreachable', false, `${what} failed: ${messageOf(error)}`, true);
-  }
-}
-
-function exchange(
-  url: string,
-  options: RequestOptions,
-  body: object | undefined,
-): Promise<{ readonly status: number; readonly text: string }> {
-  return new Promise((resolve, reject) => {
-    const call = request(url, { ...options, timeout: apiTimeoutMs }, response => {
-      textOf(response).then(text => resolve({ status: response.statusCode ?? 0, text }), reject);
-    });
-    call.on('timeout', () => call.destroy(new Error(`no response within ${apiTimeoutMs} ms`)));
-    call.on('error', reject);
-    call.end(body && JSON.stringify(body));
-  });
-}
-
-/** Parses the text as JSON, or returns it unchanged if it is not valid JSON. */
-function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
 
 function nodeFrom(
   { metadata, spec, status }: z.infer<typeof nodeShape>,

@@ -240,6 +240,9 @@ export class Coordinator implements RoleGroup {
     }
     const change = changeDue(view, node, member);
     if (change) return await kube.changeNode(node.name, change);
+    // A StatefulSet replaces a pod only once its kubelet has confirmed the end, which a dead machine never does.
+    if (member.state === 'dead' && node.leaseAgeMs >= lostWaitMs)
+      for (const pod of await kube.podsOn(node.name)) if (pod.leaving) await kube.forgetPod(pod);
     const draining = drainingOf(view, member);
     if (!draining || draining.isCordonOnly) return;
     const pods = staying(seen.pods.get(node.name) ?? []);

@@ -6,6 +6,7 @@ import type { Share } from '../../../model/division.ts';
 import type { K3sSettings, TaintRule } from '../../../model/k3s.ts';
 import { hasTags } from '../../../model/tags.ts';
 import type { ViewNode } from '../../../model/view.ts';
+import { podPidsMax, unreachableToleranceS } from '../limits.ts';
 import { apiPort, files, folders, memberLabel, podGpusComment, tagPrefix, zoneLabel } from '../names.ts';
 
 export const configMark =
@@ -36,7 +37,14 @@ export function serverConfig(place: Place, settings: K3sSettings, joins: string)
     disable: settings.disable,
     'secrets-encryption': settings.secretsEncryption,
     'embedded-registry': settings.embeddedRegistry,
+    // /etc/rancher/k3s/k3s.yaml becomes a link into this closed folder. If users could see the file, kubectl would ignore their own.
+    'write-kubeconfig': `${folders.data}/server/etc/k3s.yaml`,
     'write-kubeconfig-mode': '0600',
+    'kube-apiserver-arg+': [
+      'feature-gates=MutatingAdmissionPolicy=true',
+      'runtime-config=admissionregistration.k8s.io/v1beta1=true',
+      `default-unreachable-toleration-seconds=${unreachableToleranceS}`,
+    ],
     'etcd-snapshot-dir': folders.snapshots,
     'etcd-snapshot-schedule-cron': settings.snapshots.schedule,
     'etcd-snapshot-retention': settings.snapshots.keep,
@@ -71,7 +79,7 @@ function shareLine({ member, share }: Place): string {
     Math.max(0, (member.facts.cores ?? 0) + (member.facts.spareThreads ?? 0) - share.cores),
     (member.facts.memoryMib ?? 0) - share.memoryMib,
   ];
-  return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;
+  return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi", "pod-max-pids=${podPidsMax}"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;
 }
 
 export const shareLineOf = (text: string): string | undefined => /^kubelet-arg\+: .*/m.exec(text)?.[0];

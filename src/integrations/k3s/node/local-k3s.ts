@@ -100,5 +100,6 @@ export async function writeSecret(host: Host, path: string, text: string): Promi
 export async function writeConfig(host: Host, text: string): Promise<void> {
   await host.ensureFolder(folders.etc, { mode: 0o755 });
   await host.ensureFolder(folders.drop, { mode: 0o755 });
-  await host.writeFile(files.config, text, { mode: 0o600 });
+  // It has no secret, and kubectl warns every user who cannot read it.
+  await host.writeFile(files.config, text, { mode: 0o644 });
 }

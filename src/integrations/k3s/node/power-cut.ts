@@ -52,12 +52,15 @@ export async function removeDamagedPrograms(host: Host, dataFolder: string): Pro
   throw new ServiceError('unexpected', false, detail, true);
 }
 
+/** It obeys the labels of any user's image, and they can name a program that it then runs as root (containerd 2.1, plugins/restart). */
+const restartPlugin = 'io.containerd.monitor.container.v1.restart';
 const diffService = "[plugins.'io.containerd.service.v1.diff-service']";
 /**
  * By default, containerd records an image as unpacked before the files are on disk. If a power cut empties the pause image, the node is
  * still ready, but can never start a pod again (containerd 2.1, plugins/services/diff).
  */
 const containerdTemplate = `${confMark}
+disabled_plugins = ["${restartPlugin}"]
 {{ template "base" . }}
 
 ${diffService}
@@ -89,15 +92,21 @@ export async function enableImageSync(host: Host): Promise<void> {
   }
 }
 
-/** Returns a warning if the operator's template does not make containerd sync its images. */
-export async function imageSyncWarnings(host: Host): Promise<readonly Warning[]> {
-  const template = await operatorTemplate(host);
-  if (template === undefined || /^\s*sync_fs\s*=\s*true/m.test(template.text)) return [];
+/** Returns a warning for each of our settings that the operator's template lacks. */
+export async function templateWarnings(host: Host): Promise<readonly Warning[]> {
+  const { path, text } = (await operatorTemplate(host)) ?? {};
+  if (text === undefined) return [];
+  const damage: Warning = [
+    'a power cut can damage new container images',
+    `set "sync_fs = true" under ${diffService} in ${path}`,
+  ];
+  const escalation: Warning = [
+    "a user's image can run a program as root",
+    `add ${restartPlugin} to disabled_plugins in ${path}`,
+  ];
   return [
-    [
-      'a power cut can damage new container images',
-      `set "sync_fs = true" under ${diffService} in ${template.path}`,
-    ],
+    ...(/^\s*sync_fs\s*=\s*true/m.test(text) ? [] : [damage]),
+    ...(text.includes(restartPlugin) ? [] : [escalation]),
   ];
 }
 

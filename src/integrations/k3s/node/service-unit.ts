@@ -2,6 +2,7 @@
 // background process that outlives the ClusterOS agent. The agent does not wait for the unit to start, because the wait would never end if
 // k3s had a bad token (k3s, install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an
 // exit, because a restart does not fix every failure.
+import { dirname } from 'node:path';
 import { logEnd, textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host, Outcome } from '../../../host/host.ts';
 import { daemonAppearTimeoutMs, outputBytesMax, systemdReloadTimeoutMs } from '../../../host/limits.ts';
@@ -72,6 +73,8 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   if (program === undefined) throw missingK3s();
   await removeEmptied(host);
   await removeDamagedPrograms(host, folders.data);
+  // If users cannot reach the programs that k3s unpacks, kubectl unpacks them again into each home.
+  for (const each of [dirname(folders.data), folders.data]) await host.ensureFolder(each, { mode: 0o755 });
   await enableImageSync(host);
   await host.ensureFolder('/run/clusteros', { mode: 0o755 });
   await evictUsers(host, [apiPort, ...etcdPorts, kubeletPort, ...localPorts]);
@@ -103,6 +106,13 @@ After=network-online.target wait-for-tailscale.service
 [Service]
 # The agent decides whether to restart k3s, because a restart does not fix a bad token.
 Restart=no
+# containerd must not unpack device nodes from an image. A user could open one for a disk through /proc/PID/root of her own pod.
+DevicePolicy=closed
+DeviceAllow=char-* rw
+DeviceAllow=block-* rw
+DeviceAllow=char-nvidia* rwm
+DeviceAllow=/dev/console rwm
+DeviceAllow=/dev/ptmx rwm
 `;
 
 /** The unit file as written by the k3s installer. The drop-in contains our changes. */

@@ -1,4 +1,4 @@
-// Exposes the shared home folders to pods as the `home` StorageClass. k3s manages the settings of its built-in local-path provisioner, so
+// Offers volumes in the shared folders as the default StorageClass. k3s manages the settings of its built-in local-path provisioner, so
 // the StorageClass uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
 
 import { confMark, textOf, textOrEmpty } from '../../../host/file-text.ts';
@@ -8,6 +8,7 @@ import { storageInUse, volumesFolder } from '../../../model/home.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
+import { defaultClassAnnotation, sharedClass } from '../tenants/names.ts';
 
 /**
  * Writes the StorageClass manifest for k3s to apply. Must be called on every server, because any of them might be the one that applies
@@ -55,7 +56,7 @@ kind: ConfigMap
 metadata: { name: home-provisioner, namespace: kube-system }
 data:
   config.json: '{"sharedFileSystemPath":"${volumesFolder}"}'
-  setup: mkdir -m 0777 "$VOL_DIR"
+  setup: mkdir -p -m 0777 "$VOL_DIR"
   teardown: rm -rf "$VOL_DIR"
   helperPod.yaml: |
     apiVersion: v1
@@ -84,6 +85,8 @@ spec:
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
-metadata: { name: home }
+metadata: { name: ${sharedClass}, annotations: { ${defaultClassAnnotation}: "true" } }
 provisioner: clusteros.io/home
+# The folder of a namespace counts towards its owner's quota.
+parameters: { pathPattern: "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ .PVName }}" }
 `;

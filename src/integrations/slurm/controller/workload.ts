@@ -22,6 +22,8 @@ export async function workloadOn(host: Host): Promise<Workload> {
     waitingSinceMs: waiting?.submittedAtMs ?? 0,
     allocations: allocationsFrom(nodes),
     kubernetesNodes: [],
+    pods: [],
+    services: [],
     isShortened: jobs.length > jobsListedMax,
     problem: isTruncated ? 'the queue is too long, so some jobs are not counted' : '',
   };

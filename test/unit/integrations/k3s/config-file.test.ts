@@ -42,7 +42,12 @@ disable:
   - servicelb
 secrets-encryption: false
 embedded-registry: false
+write-kubeconfig: /var/lib/rancher/k3s/server/etc/k3s.yaml
 write-kubeconfig-mode: "0600"
+kube-apiserver-arg+:
+  - feature-gates=MutatingAdmissionPolicy=true
+  - runtime-config=admissionregistration.k8s.io/v1beta1=true
+  - default-unreachable-toleration-seconds=60
 etcd-snapshot-dir: /var/lib/rancher/k3s/server/snapshots
 etcd-snapshot-schedule-cron: 0 */12 * * *
 etcd-snapshot-retention: 5

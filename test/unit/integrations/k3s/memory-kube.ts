@@ -5,6 +5,7 @@ import type {
   KubePod,
   NodeChange,
 } from '../../../../src/integrations/k3s/api/kube-client.ts';
+import { objectClient } from '../../../../src/integrations/k3s/api/objects.ts';
 import { ServiceError } from '../../../../src/model/service-error.ts';
 import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
 import { etcdErrors } from './memory-etcd.ts';
@@ -156,6 +157,9 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
       kube.changes.push(`delete pod ${name}`);
       api().endPod(uid, world.nowMs());
     },
+    // The fake's pods end at once, and it has no other objects. faults/k3s/people.test.ts uses the real API.
+    forgetPod: async () => {},
+    objects: objectClient('/nonexistent'),
     async changeNode(name, change) {
       kube.changes.push(`change ${name} ${JSON.stringify(change)}`);
       if (!api().nodes.has(name)) throw refused(`nodes "${name}" not found`);

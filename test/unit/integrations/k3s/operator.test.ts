@@ -1,15 +1,13 @@
 // Tests the requests that an operator sends to a server, such as a request for a kubeconfig, and the warning before certificates expire.
 import 'reflect-metadata';
 import assert from 'node:assert/strict';
-import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import * as x509 from '@peculiar/x509';
-import { parse } from 'yaml';
+import { objectClient } from '../../../../src/integrations/k3s/api/objects.ts';
 import { recordOf } from '../../../../src/integrations/k3s/datastore/etcd-log.ts';
-import { files, folders } from '../../../../src/integrations/k3s/names.ts';
+import { folders } from '../../../../src/integrations/k3s/names.ts';
 import { certificateProblem } from '../../../../src/integrations/k3s/node/certificates.ts';
 import { operatorRequests } from '../../../../src/integrations/k3s/operator-requests.ts';
-import { kubeconfig } from '../../../../src/integrations/k3s/server/admin-credential.ts';
 import type { RequestName, RequestOf } from '../../../../src/model/requests.ts';
 import { MemoryHost } from '../memory-host.ts';
 import { request } from '../requests.ts';
@@ -33,60 +31,29 @@ async function serverHost(): Promise<{ readonly host: MemoryHost; readonly autho
   });
   const authority = certificate.toString('pem');
   const host = new MemoryHost();
-  const key = Buffer.from(await crypto.subtle.exportKey('pkcs8', keys.privateKey)).toString('base64');
-  host.put(files.authority, 'the server authority');
-  host.put(`${folders.data}/server/tls/client-ca.crt`, authority);
-  host.put(
-    `${folders.data}/server/tls/client-ca.key`,
-    `-----BEGIN PRIVATE KEY-----\n${key}\n-----END PRIVATE KEY-----\n`,
-  );
   return { host, authority };
 }
-
-test('a kubeconfig has its own administrator certificate, with the requested lifetime', async () => {
-  const { host, authority } = await serverHost();
-  const asked = { name: 'lab', server: 'https://100.64.0.1:6443', lifeMs: 12 * hourMs, nowMs };
-  const texts = [await kubeconfig(host, asked), await kubeconfig(host, asked)];
-  assert.notEqual(texts[0], texts[1], 'every request gets its own');
-  const { users, clusters } = parse(texts[0] ?? '') as {
-    users: { user: Record<string, string> }[];
-    clusters: { cluster: Record<string, string> }[];
-  };
-  const pem = (text: string | undefined) => Buffer.from(text ?? '', 'base64').toString('utf8');
-  const certificate = new X509Certificate(pem(users[0]?.user['client-certificate-data']));
-  assert.match(certificate.subject, /^O=system:masters$/m);
-  assert.ok(certificate.verify(new X509Certificate(authority).publicKey));
-  assert.equal(certificate.ca, false);
-  assert.deepEqual(certificate.keyUsage, ['1.3.6.1.5.5.7.3.2'], 'for clients only');
-  assert.equal(Date.parse(certificate.validTo), nowMs + 12 * hourMs);
-  assert.ok(Date.parse(certificate.validFrom) < nowMs, 'valid for a clock that is a little behind, too');
-  assert.equal(pem(clusters[0]?.cluster['certificate-authority-data']), 'the server authority');
-  assert.deepEqual(
-    [...host.files.values()].filter(({ content }) => content.length > 2000),
-    [],
-    'it is not stored',
-  );
-});
 
 const self = { id: 'id-1', name: 'atlas', ip: '100.64.0.1' };
 const assignments = [{ service: 'k3s', role: 'server', node: 'id-1', token: 7 }];
 const view = viewWith({ self, nodes: [memberWith()], assignments, wallMs: nowMs });
 const answer = <Name extends RequestName>(host: MemoryHost, name: Name, input: RequestOf<Name>) =>
-  request({ requests: operatorRequests(markFile, () => view) }, host, name, input);
+  request(
+    { requests: operatorRequests(markFile, objectClient('/nonexistent'), () => view) },
+    host,
+    name,
+    input,
+  );
 
-test('a machine without the certificate authority creates no credential, and no credential is valid forever', async () => {
+test('no credential is valid forever, and none is made for somebody who is not a user', async () => {
+  for (const lifeMs of [1000, 1e15])
+    await assert.rejects(
+      answer(new MemoryHost(), 'k3s.kubeconfig', { lifeMs, uid: 0 }),
+      /between 10 minutes and 365 days/,
+    );
   await assert.rejects(
-    answer(new MemoryHost(), 'k3s.kubeconfig', { lifeMs: Number(`${hourMs}`) }),
-    /is not a Kubernetes server/,
-  );
-  const { host } = await serverHost();
-  await assert.rejects(
-    answer(host, 'k3s.kubeconfig', { lifeMs: Number('1e15') }),
-    /must be between 1 second and 365 days/,
-  );
-  assert.match(
-    JSON.stringify(await answer(host, 'k3s.kubeconfig', { lifeMs: Number(`${hourMs}`) })),
-    /client-certificate-data/,
+    answer(new MemoryHost(), 'k3s.kubeconfig', { lifeMs: hourMs, uid: 1000 }),
+    /only the users/,
   );
 });
 

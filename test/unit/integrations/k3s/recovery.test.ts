@@ -178,10 +178,11 @@ test('after a restore, k3s runs with the latest settings, including changes made
   assert.equal(bench.report(chosen, 'server')?.settingsVersion, bench.change.settings?.k3s?.version);
 });
 
-test('only root can read the files that a recovery writes', async () => {
+test('after a recovery, only root can read the token, and kubectl can still read the settings', async () => {
   const { bench, chosen } = await withoutMajority();
   const id = bench.recover(chosen);
   await bench.untilDone(id);
-  assert.equal(chosen.machine.host.files.get(files.config)?.mode, 0o600);
+  const modes = [files.serverToken, files.config].map(path => chosen.machine.host.files.get(path)?.mode);
+  assert.deepEqual(modes, [0o600, 0o644]);
   bench.k3s.check(bench.reported);
 });

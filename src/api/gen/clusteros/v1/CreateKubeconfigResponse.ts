@@ -4,9 +4,11 @@
 export interface CreateKubeconfigResponse {
   'kubeconfig'?: (string);
   'member'?: (string);
+  'user'?: (string);
 }
 
 export interface CreateKubeconfigResponse__Output {
   'kubeconfig': (string);
   'member': (string);
+  'user': (string);
 }

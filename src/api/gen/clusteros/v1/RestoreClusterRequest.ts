@@ -4,9 +4,11 @@
 export interface RestoreClusterRequest {
   'backup'?: (string);
   'dryRun'?: (boolean);
+  'onlyKubernetes'?: (boolean);
 }
 
 export interface RestoreClusterRequest__Output {
   'backup': (string);
   'dryRun': (boolean);
+  'onlyKubernetes': (boolean);
 }

@@ -1,0 +1,117 @@
+// The namespaces controller: gives the lab's people Kubernetes (README.md).
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { keepFiles } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { runChecked } from '../../host/run-checked.ts';
+import { type Objects, objectClient } from '../../integrations/k3s/api/objects.ts';
+import { loginCredentials } from '../../integrations/k3s/tenants/credentials.ts';
+import { seccompFile } from '../../integrations/k3s/tenants/names.ts';
+import { Namespaces } from '../../integrations/k3s/tenants/namespaces.ts';
+import { seccompProfile } from '../../integrations/k3s/tenants/seccomp.ts';
+import { coordinatorOf, readyServers } from '../../integrations/k3s/view.ts';
+import { reportListMax } from '../../model/limits.ts';
+import { apiIp, loginIds, service, tenantsIn } from '../../model/namespaces.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
+import { Kubeconfigs } from './kubeconfigs.ts';
+
+/** A change of the users starts a pass at once. Only new nodes and revoked accounts wait for the next one. */
+const restMs = 30_000;
+
+export function namespacesController(
+  { counterparts }: Pick<Context, 'counterparts'>,
+  objects = objectClient(),
+) {
+  return {
+    name: service,
+    requests: { 'namespaces.credentials': host => loginCredentials(host, objects) },
+    roleGroups: [new Keeper(objects), machineGroup(), new Kubeconfigs(counterparts)],
+    withdraw: host => prepareMachine(host, undefined).then(() => ''),
+  } satisfies Controller;
+}
+
+/** @param view undefined to remove what is no longer needed */
+async function prepareMachine(host: Host, view: ClusterView | undefined): Promise<void> {
+  await keepFiles(host, { [seccompFile]: view && seccompProfile(loginIds(view)) });
+  // The firewall translates this address. It needs to be on the machine, which may have no route to it otherwise.
+  if (view && !host.interfaceWith(apiIp))
+    await runChecked(host, 'ip', 'address', 'replace', `${apiIp}/32`, 'dev', 'lo', 'scope', 'host');
+  if (!view && host.interfaceWith(apiIp))
+    await runChecked(host, 'ip', 'address', 'delete', `${apiIp}/32`, 'dev', 'lo');
+}
+
+/** Has a report only if it fails. */
+const machineGroup = (): RoleGroup => ({
+  name: 'machine',
+  restMs: () => restMs,
+  async pass(host, view) {
+    if (coordinatorOf(view) && !isOnLoopback(view)) await prepareMachine(host, view);
+    return [];
+  },
+});
+
+/** Keeps the objects in Kubernetes, on the member that is its coordinator. */
+class Keeper implements RoleGroup {
+  readonly name = service;
+  readonly #objects: Objects;
+  #namespaces: Namespaces | undefined;
+  #status: NonNullable<ServiceReport['status']> = {};
+
+  constructor(objects: Objects) {
+    this.#objects = objects;
+  }
+
+  restMs = () => restMs;
+
+  async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
+    const isOwn = coordinatorOf(view)?.node === view.self.id;
+    const report = readyReport(service, service);
+    if (!isOwn || !readyServers(view).some(({ id }) => id === view.self.id)) {
+      // Another member, or a snapshot, may change the objects meanwhile.
+      this.#namespaces = undefined;
+      return isOwn
+        ? [{ ...report, state: 'starting', detail: 'waiting for the k3s server on this machine' }]
+        : [];
+    }
+    this.#namespaces ??= new Namespaces(this.#objects);
+    try {
+      if (view.roleLease.leftMs() === 0) throw new Waiting('lease', 'waiting for a leader');
+      const problems = await this.#namespaces.keep(view);
+      const credentials = await loginCredentials(host, this.#objects);
+      const lacking = tenantsIn(view).find(
+        ({ kind, namespace }) => kind === 'user' && !credentials.some(each => each.namespace === namespace),
+      );
+      if (lacking && problems.length === 0)
+        throw new Waiting('tokens', `waiting for the token of ${lacking.name}`);
+      this.#status = {
+        kubernetesVersion: view.settings.users?.version ?? 0,
+        credentialsId: createHash('sha256').update(JSON.stringify(credentials)).digest('hex').slice(0, 16),
+        addresses: await this.#metricsServers(),
+      };
+      const detail = oneLine(problems.join('; '));
+      return [{ ...report, status: this.#status, detail, reason: detail && 'namespace-incomplete' }];
+    } catch (error) {
+      const unfinished = { ...report, status: { kubernetesVersion: 0, ...this.#status } };
+      if (error instanceof Waiting)
+        return [{ ...unfinished, state: 'starting', step: error.part, detail: oneLine(error.detail) }];
+      const { reason, message } = serviceErrorFrom(error);
+      return [{ ...unfinished, state: 'failing', step: 'apply', reason, detail: oneLine(message) }];
+    }
+  }
+
+  /** The firewall lets only these pods reach the kubelets. */
+  async #metricsServers(): Promise<readonly string[]> {
+    const path =
+      '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dmetrics-server&fieldSelector=status.phase%3DRunning';
+    const pods = await this.#objects.list(
+      path,
+      z.object({ status: z.object({ podIP: z.string().optional() }) }),
+    );
+    return pods.flatMap(({ status }) => status.podIP ?? []).slice(0, reportListMax);
+  }
+}
