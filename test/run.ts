@@ -8,6 +8,8 @@ import { parseArgs } from 'node:util';
 import { packageFile } from './harness/cluster/installed-package.ts';
 import { diskImage, makeImage, missingForDisk } from './harness/disk/image.ts';
 import { buildK3s, isBuilt, k3sVersion, missingForBuild, olderK3sVersion } from './harness/k3s/build.ts';
+import { missingRealK3s } from './harness/k3s/package.ts';
+import { buildRelease } from './harness/k3s/release.ts';
 import { buildKernel, missingForKernel } from './harness/kernel/build.ts';
 import { installPackages, isRoot, missingForSystemd } from './harness/lab/requirements.ts';
 import { missingForPackage } from './harness/package/requirements.ts';
@@ -141,7 +143,7 @@ async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
   if (area === 'install' || area === 'tailnet') await prepareTailnet();
   if (
-    ['homes', 'home', 'limits', 'used-machine', 'harness'].includes(area) &&
+    ['homes', 'home', 'limits', 'used-machine', 'harness', 'kubernetes', 'k3s'].includes(area) &&
     missingForKernel() === undefined
   )
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
@@ -149,6 +151,8 @@ async function prepareArea(area: string): Promise<void> {
   if (area === 'k3s' && missingForBuild() === '')
     for (const version of [k3sVersion, olderK3sVersion])
       await prepare(`compile k3s ${version}, unless it is cached`, () => buildK3s(console.log, version));
+  if (['kubernetes', 'k3s'].includes(area) && missingRealK3s() === undefined)
+    await prepare('pack k3s with real containers, unless it is cached', () => buildRelease(console.log));
   if (area === 'disk' && missingForDisk() === undefined) {
     // Set this even if the build fails, so that the tests report a missing image instead of building it again.
     process.env.CLUSTEROS_TEST_DISK = diskImage;

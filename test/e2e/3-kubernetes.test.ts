@@ -1,14 +1,19 @@
 // The leader joins all members to the real k3s. One command drains a member in Kubernetes and in SLURM, and another resumes it.
+// The servers simulate their containers. The worker has its own kernel, and runs a user's real pod.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, newLab, waitForHealthy } from '../harness/journey.ts';
-import { missingK3sPackage, publishK3s } from '../harness/k3s/package.ts';
+import { imageArchive } from '../harness/k3s/images.ts';
+import { missingRealK3s, publishK3s, publishRealK3s } from '../harness/k3s/package.ts';
+import { creating, Login, pod } from '../harness/k3s/people.ts';
+import { missingForKernel } from '../harness/kernel/build.ts';
 import type { Host } from '../harness/lab/host.ts';
 import { missingForFleet, Site } from '../harness/release/site.ts';
 
-const step = journey(missingForFleet() ?? missingK3sPackage());
+const step = journey(missingForFleet() ?? missingForKernel() ?? missingRealK3s());
 const guide = new Guide('e2e/3-kubernetes.test.ts');
 let site: Site;
 let a: Host;
@@ -20,20 +25,25 @@ const nodes = async () =>
   (await kubectl("get nodes --no-headers | awk '{ print $1, $2, $3 }'")).trim().split('\n');
 const servers = ['a', 'b', 'c'].map(letter => `node-${letter} Ready control-plane,etcd`);
 
+const onWorker = { nodeSelector: { 'kubernetes.io/hostname': 'node-d' } };
+
 /** Creates a pod that the scheduler may place only on node-d. */
 async function placePod(name: string): Promise<void> {
-  const spec = { nodeSelector: { 'kubernetes.io/hostname': d.name } };
-  await kubectl(`run ${name} --image=busybox --overrides='${JSON.stringify({ spec })}'`);
+  const spec = { ...onWorker, terminationGracePeriodSeconds: 1 };
+  await kubectl(`run ${name} --image=busybox:stable --overrides='${JSON.stringify({ spec })}' -- sleep 1d`);
   await kubectl(`wait --for=condition=PodScheduled --timeout=2m pod/${name}`);
 }
 
 step('one command joins the present members to Kubernetes', async () => {
-  const lab = await newLab(4);
+  const lab = await newLab(4, undefined, { skips: 3 });
   [a, d] = [lab.host('node-a'), lab.host('node-d')];
   site = new Site(a.ip);
-  publishK3s(site, lab.hosts);
+  const members = lab.hosts.slice(0, 3);
+  publishK3s(site, members);
+  const prepare = await publishRealK3s(site, ['busybox:stable', 'nginx:stable', 'thief:1']);
   await site.serve(a);
-  for (const host of lab.hosts) site.useAsMirror(host);
+  for (const host of members) site.useAsMirror(host);
+  await prepare(d);
   await guide.follow('clusterctl k3s enable', shellOn(a, '/root'));
   guide.assertFinished();
   await waitForHealthy(a);
@@ -44,6 +54,45 @@ step('a later member joins as a worker', async () => {
   await joinCluster(d, a);
   await waitForHealthy(a);
   assert.deepEqual(await nodes(), [...servers, 'node-d Ready <none>']);
+});
+
+step('a user runs a web server in her namespace, and gets no more than her login has', async () => {
+  await asRoot(a, 'clusterctl user add ada');
+  const ada = new Login(a, 'ada');
+  await ada.run(creating(pod('web', onWorker, { image: 'nginx:stable', command: undefined })));
+  const port = await ada.run(`kubectl label pod web app=web >/dev/null
+kubectl expose pod web --port=80 --type=NodePort -o jsonpath='{..nodePort}'`);
+  await ada.until(`curl -s --max-time 3 ${d.ip}:${port}`, /Welcome to nginx/);
+  assert.match(await ada.run('clusterctl top'), /^ada\/web +ada +Running +0 +node-d$/m);
+  const knock = `for port in 2379 6443 7443 10250; do nc -w 2 ${a.ip} $port -e true && echo $port & done 2>/dev/null; wait`;
+  assert.equal(await ada.run(`kubectl exec web -- sh -c '${knock}'`), '6443\n');
+  await ada.refused(
+    creating(pod('root', { volumes: [{ name: 'all', hostPath: { path: '/' } }] })),
+    /PodSecurity/,
+  );
+});
+
+step('no login can reach into a pod that may be root', async () => {
+  const ada = new Login(a, 'ada');
+  const inPod = (script: string) => `kubectl exec shell -- ${script}`;
+  await ada.run(creating(pod('shell', onWorker)));
+  await ada.until(inPod('/usr/bin/setpriv --reuid=999 id -u'), /^999$/m);
+  for (const script of [
+    '/usr/bin/setpriv --reuid=20000 true',
+    'unshare -U true',
+    'mknod /disk b 98 0',
+    'arping -c 1 10.42.0.1',
+  ])
+    await ada.refused(inPod(script), /not permitted/);
+  const securityContext = { allowPrivilegeEscalation: false };
+  await ada.run(
+    creating(pod('thief', { ...onWorker, restartPolicy: 'Never' }, { image: 'thief:1', securityContext })),
+  );
+  await ada.until('kubectl get pod thief -o yaml', /operation\s+not\s+permitted/);
+  d.writeFile('/root/disk.tar', readFileSync(imageArchive('disk:1')));
+  await new Login(d, 'root').refused('k3s ctr images import --local=false disk.tar', /not permitted/);
+  assert.doesNotMatch(await asRoot(d, 'k3s ctr plugins list'), /restart/, "it obeys an image's labels");
+  await ada.run('kubectl delete pods --all');
 });
 
 step('a drain waits for jobs and pods, and lists those that are still running at the deadline', async () => {

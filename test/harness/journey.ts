@@ -63,8 +63,12 @@ export async function newMachines(options: LabOptions): Promise<Lab> {
 }
 
 /** Installs the package on `hosts` machines, and makes a cluster of the first three. */
-export async function newLab(hosts: number, diskGib?: number): Promise<Lab> {
-  const started = await newMachines({ hosts, diskGib });
+export async function newLab(
+  hosts: number,
+  diskGib?: number,
+  ownKernels?: LabOptions['ownKernels'],
+): Promise<Lab> {
+  const started = await newMachines({ hosts, diskGib, ownKernels });
   const [a, b, c] = started.hosts as [Host, Host, Host];
   await asRoot(a, 'clusterctl init --no-tailscale --no-shared-homes --no-accounting --no-mpi');
   await Promise.all([joinCluster(b, a), joinCluster(c, a)]);

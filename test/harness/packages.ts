@@ -7,7 +7,7 @@ import { clusterPackages } from './lab/requirements.ts';
 const diskTools = ['dosfstools', 'e2fsprogs', 'fdisk', 'gdisk', 'mtools', 'openssh-client', 'rsync'];
 const debianBuilder = ['binutils', 'btrfs-progs', 'mmdebstrap'];
 const compiler = ['gcc', 'libc6-dev'];
-const k3sCompiler = [...compiler, 'libsqlite3-dev'];
+const k3sCompiler = [...compiler, 'busybox-static', 'libseccomp-dev', 'libsqlite3-dev', 'zstd'];
 const virtualMachines = [...debianBuilder, ...diskTools, 'qemu-system-x86', 'qemu-utils', 'socat'];
 
 const pythonClient = ['protobuf-compiler', 'protobuf-compiler-grpc', 'python3-grpcio', 'python3-protobuf'];
@@ -42,6 +42,6 @@ export const suitePackages: Readonly<Record<string, readonly string[]>> = {
     'zsh',
   ],
   e2e: journeys,
-  faults: [...journeys, 'apache2-utils', 'busybox-static', 'chromium', 'iptables', 'zstd'],
-  vm: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],
+  faults: [...journeys, 'apache2-utils', 'chromium', 'iptables'],
+  vm: [...virtualMachines, ...k3sCompiler, 'libfaketime', 'ovmf'],
 };

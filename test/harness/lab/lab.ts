@@ -42,10 +42,10 @@ export interface LabOptions {
   /** The size of each such disk. */
   readonly diskGib?: number | undefined;
   /**
-   * Gives the first `hosts` hosts (default: all) a kernel and a disk of their own, with cgroup controllers, NFS, DRBD and quotas. They are
+   * Gives the first `hosts` hosts (default: all), except the first `skips`, a kernel and a disk of their own, with cgroup controllers, NFS, DRBD and quotas. They are
    * several times slower. Needs a `tree` with Python, udev and sftp-server. Call `missingForKernel` first.
    */
-  readonly ownKernels?: (GuestSize & { readonly hosts?: number }) | undefined;
+  readonly ownKernels?: (GuestSize & { readonly hosts?: number; readonly skips?: number }) | undefined;
 }
 
 /** Thirty at once would starve each other. */
@@ -94,7 +94,8 @@ export class Lab {
             tree: typeof tree === 'object' ? tree[at] : tree,
             hasOwnDisk: ownDisks,
             diskGib,
-            ownKernel: at < (ownKernels?.hosts ?? count) ? ownKernels : undefined,
+            ownKernel:
+              at >= (ownKernels?.skips ?? 0) && at < (ownKernels?.hosts ?? count) ? ownKernels : undefined,
           }),
       );
       for (let at = 0; at < count; at += bootsAtOnce)
