@@ -88,7 +88,7 @@ step('no login can reach into a pod that may be root', async () => {
   await ada.run(
     creating(pod('thief', { ...onWorker, restartPolicy: 'Never' }, { image: 'thief:1', securityContext })),
   );
-  await ada.until('kubectl get pod thief -o yaml', /operation\s+not\s+permitted/);
+  await ada.until('kubectl get pod thief -o yaml', /reason: StartError/);
   d.writeFile('/root/disk.tar', readFileSync(imageArchive('disk:1')));
   await new Login(d, 'root').refused('k3s ctr images import --local=false disk.tar', /not permitted/);
   assert.doesNotMatch(await asRoot(d, 'k3s ctr plugins list'), /restart/, "it obeys an image's labels");

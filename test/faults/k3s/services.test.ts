@@ -85,6 +85,7 @@ clusterctl k3s enable`,
       values: { atlas: lab.host('node-b').ip },
     },
   );
+  guide.assertFinished();
   assert.match(output, /^hello$/m);
   assert.match(output, /^ada\/web +ada +tailnet +node-.:30080/m);
   assert.doesNotMatch(output, /level=|WARN/);
