@@ -1,6 +1,8 @@
 // A simulated machine that mounts /cluster and runs tasks. A home is one name, which is either on a machine's disk or in a storage.
+
 import { homeMountUnit, homeUnit } from '../../src/host/home-mount.ts';
 import type { Outcome, RunOptions } from '../../src/host/host.ts';
+import { objectsInBackup } from '../../src/model/backup.ts';
 import { homesFolder } from '../../src/model/home.ts';
 import { type InputOf, pendingSuffix, type TaskKind, taskFiles } from '../../src/model/tasks.ts';
 import { FleetHost, type Happenings } from './fleet-host.ts';
@@ -124,7 +126,9 @@ export class FilesHost extends FleetHost {
       this.put(`${folder}/${taskFiles.status}`, JSON.stringify(status));
       this.tasks.delete(unit);
     };
-    const [durationMs = 0, result] = outcomes[kind] ?? [];
+    const [durationMs = 0, usual] = outcomes[kind] ?? [];
+    // The lost cluster had no Kubernetes.
+    const result = kind === 'extract' && input.file === objectsInBackup ? false : usual;
     if (kind === 'extract') this.put(input.target, this.#surroundings.savedState());
     if (kind === 'move') this.#move(input, later, end);
     else later(durationMs, () => end({ state: 'done', text: '', result }));
