@@ -4,6 +4,7 @@ import { storageInUse } from '../../../model/home.ts';
 import { settingsIn } from '../../../model/k3s.ts';
 import { loginIds, type Tenant, tenantsIn } from '../../../model/namespaces.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
+import { settingsIn as usersIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { onStatus } from '../api/https.ts';
@@ -67,6 +68,9 @@ export class Namespaces {
 
   /** Resolves with a message for each namespace that has a problem. @throws Waiting, ServiceError */
   async keep(view: ClusterView): Promise<readonly string[]> {
+    // It would look as if everybody had been removed, and all pods would be stopped.
+    if (view.settings.users && !usersIn(view))
+      throw new Waiting('settings', "this version of ClusterOS cannot read the users' settings");
     if (Math.abs(view.wallMs - this.#resyncAtMs) >= resyncMs) {
       this.#applied.clear();
       this.#arePoliciesProven = false;

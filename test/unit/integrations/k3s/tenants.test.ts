@@ -1,11 +1,13 @@
 // Tests who gets which namespace, what goes into the backup, and what "top" says about a pod. faults/k3s/people.test.ts tries the policies.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { objectShape } from '../../../../src/integrations/k3s/api/objects.ts';
+import { objectClient, objectShape } from '../../../../src/integrations/k3s/api/objects.ts';
 import { isTransient, portable, rankOf } from '../../../../src/integrations/k3s/backup/portable.ts';
+import { Namespaces } from '../../../../src/integrations/k3s/tenants/namespaces.ts';
 import { seccompProfile } from '../../../../src/integrations/k3s/tenants/seccomp.ts';
 import { podShape, stateOf } from '../../../../src/integrations/k3s/workload.ts';
 import { loginIds, tenantsIn } from '../../../../src/model/namespaces.ts';
+import { viewWith } from './samples.ts';
 
 const viewOf = (users: object, storage = 'replicated') => ({
   settings: { users: { version: 1, settings: { ...users } }, home: { version: 1, settings: { storage } } },
@@ -138,5 +140,13 @@ test('a pod that is not running says why, but never with a text from inside', ()
   assert.equal(
     state({ phase: 'Running', conditions: [{ type: 'Ready', status: 'False' }] }),
     'NotReady: its machine does not answer',
+  );
+});
+
+test('unreadable settings close no namespace', async () => {
+  const view = viewWith(viewOf({ users: 'of a later version' }));
+  await assert.rejects(
+    new Namespaces(objectClient('/nonexistent')).keep(view),
+    /cannot read the users' settings/,
   );
 });
