@@ -34,6 +34,7 @@ const podShape = z.object({
       .array(z.object({ kind: z.string(), controller: z.boolean().default(false) }))
       .default([]),
     deletionTimestamp: z.string().optional(),
+    deletionGracePeriodSeconds: z.number().default(0),
   }),
   status: z.object({ phase: z.string().default('') }),
 });
@@ -276,7 +277,10 @@ function podFrom({ metadata, status }: z.infer<typeof podShape>): KubePod {
   const owner = ownerReferences.find(({ controller }) => controller);
   const isMirror = annotations['kubernetes.io/config.mirror'] !== undefined;
   const isBound = isMirror || owner?.kind === 'DaemonSet' || owner?.kind === 'Node';
-  const hasEnded = status.phase === 'Succeeded' || status.phase === 'Failed';
+  // A deleted pod gets its last phase as soon as its containers have stopped. The kubelet then unmounts the volumes, and only after that
+  // sets the grace period to 0. If the machine stopped in between, no StatefulSet would replace the pod.
+  const hasEnded =
+    ['Succeeded', 'Failed'].includes(status.phase) && metadata.deletionGracePeriodSeconds === 0;
   const kind = hasEnded ? 'ended' : isBound ? 'bound' : owner ? 'movable' : 'bare';
   return { namespace, name, uid, kind, leaving: deletionTimestamp !== undefined };
 }

@@ -92,6 +92,22 @@ test('a missing pod counts as evicted, a PodDisruptionBudget prevents the evicti
   await fails(evict(409), 'api-refused', /why$/);
 });
 
+test('a deleted pod has ended only when its kubelet has released it', async t => {
+  const deleted = (deletionGracePeriodSeconds: number) => ({
+    deletionTimestamp: '2027-01-01T00:00:00Z',
+    deletionGracePeriodSeconds,
+  });
+  const items = [{}, deleted(30), deleted(0)].map(more => ({
+    metadata: { namespace: 'default', name: 'web', uid: 'u', ...more },
+    status: { phase: 'Failed' },
+  }));
+  const kube = await clientFor(t, answering(200, JSON.stringify({ items })));
+  assert.deepEqual(
+    (await kube.podsOn('atlas')).map(({ kind }) => kind),
+    ['ended', 'bare', 'ended'],
+  );
+});
+
 test('a broken connection, an invalid answer and missing files are reported as unreachable', async t => {
   const broken = await clientFor(t, (_request, response) => response.destroy());
   await fails(broken.nodes(), 'api-unreachable', /failed: socket hang up$/);
