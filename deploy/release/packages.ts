@@ -5,8 +5,8 @@ import { releaseFiles } from '../../src/model/install-line.ts';
 import { maintainer } from '../package/clusteros.ts';
 import type { Package } from '../package/deb.ts';
 
-/** The k3s release that the tests run. */
-export const k3sVersion = 'v1.35.1+k3s1';
+/** The minor release that the tests run, with the patches that keep a user's image from reading the machine's files. */
+export const k3sVersion = 'v1.35.8+k3s1';
 export const k3sReleaseUrl = `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(k3sVersion)}`;
 
 const fields = { Maintainer: maintainer, Section: 'admin', Priority: 'optional' };
@@ -20,7 +20,7 @@ export function k3sPackage(program: string, architecture: string, version = k3sV
     version: version.slice(1),
     architecture,
     fields: { ...fields, Depends: 'iptables' },
-    summary: 'the k3s release that ClusterOS is tested with',
+    summary: 'k3s, the Kubernetes distribution, for ClusterOS',
     description: ['Contains only the program. The ClusterOS agent configures and starts it.'],
     entries: [
       { path: '/usr/bin/k3s', copy: program, mode: 0o755 },

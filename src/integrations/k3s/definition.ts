@@ -5,8 +5,10 @@ import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { service } from '../../model/k3s.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Definition, Warning } from '../../reconcile/definition.ts';
+import { checkpointsFixedIn } from './limits.ts';
 import { folders, isImageArchive, serverToken } from './names.ts';
 import { templateWarnings } from './node/power-cut.ts';
+import { type Version, versionFrom } from './versions.ts';
 
 export const k3s: Definition = {
   name: service,
@@ -14,11 +16,9 @@ export const k3s: Definition = {
   software: {
     aboutEnabled: '`auto` uses k3s if it is installed.',
     notInstalled: 'no usable k3s binary was found. Run "apt-get install clusteros-k3s"',
-    async version(host) {
-      const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
-      return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
-    },
+    version,
     warnings: async (host, timeoutMs) => [
+      ...runtimeWarnings(versionFrom((await version(host)) ?? '')),
       ...(await routeWarnings(host, timeoutMs)),
       ...(await imageWarnings(host).catch(cannotCheck('the container images'))),
       ...(await templateWarnings(host).catch(cannotCheck('the containerd template'))),
@@ -29,6 +29,23 @@ export const k3s: Definition = {
     return (await import('./k3s.ts')).k3sIntegration(context, kubeClient());
   },
 };
+
+async function version(host: Host): Promise<string | undefined> {
+  const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
+  return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
+}
+
+/** No setting closes this hole. The k3s of a ClusterOS release does not have it. */
+function runtimeWarnings(own: Version | undefined): readonly Warning[] {
+  const fixed = own && checkpointsFixedIn[`1.${own.minor}`];
+  if (!fixed || own.patch >= fixed) return [];
+  return [
+    [
+      "a user's image can read every file of this machine (CVE-2026-53489)",
+      `install k3s v1.${own.minor}.${fixed} or later`,
+    ],
+  ];
+}
 
 /** Only root can read the k3s folders. */
 function cannotCheck(what: string): (error: unknown) => readonly Warning[] {

@@ -65,8 +65,8 @@ testUnless(missingForFleet() ?? missingForBuild('arm64'))(
         .map(name => name.replace(/restic_.*_/, 'restic_')),
       [
         '-apptainer_1.5.3_amd64',
-        '-k3s_1.35.1+k3s1_amd64',
-        '-k3s_1.35.1+k3s1_arm64',
+        '-k3s_1.35.8+k3s1_amd64',
+        '-k3s_1.35.8+k3s1_arm64',
         '-restic_amd64',
         '-restic_arm64',
         '-uv_0.13.15_amd64',

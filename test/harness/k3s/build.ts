@@ -15,10 +15,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { goProgram, runGo } from '../../../deploy/image/go.ts';
-import { k3sVersion } from '../../../deploy/release/packages.ts';
 import { cacheFolder as sharedCache } from '../cache-folder.ts';
 
-export { k3sVersion };
+/** The version of the sources in program/go.mod. A release of ClusterOS has a later patch of it. */
+export const k3sVersion = 'v1.35.1+k3s1';
 
 /**
  * Version number of a second build of the same sources, for the upgrade test. Go's module proxy has no other release of k3s. So the test

@@ -55,7 +55,7 @@ export async function publishRealK3s(
   allowLargeGuestProcesses();
   const release = await buildRelease(console.error);
   // An official release has ipset built in, for the network policies.
-  const deb = { ...k3sPackage(release.program, 'all'), fields: { Depends: 'iptables, ipset' } };
+  const deb = { ...k3sPackage(release.program, 'all', k3sVersion), fields: { Depends: 'iptables, ipset' } };
   site.publish('real', [deb, ...debianPackages(labTree(), ['ipset'])]);
   const archives = [release.images, ...images.map(imageArchive)];
   for (const each of archives) symlinkSync(each, join(site.folder, basename(each)));

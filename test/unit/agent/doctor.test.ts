@@ -279,6 +279,20 @@ const hostChanges: readonly [string, (host: MemoryHost) => unknown, Finding][] =
     host => host.programs.set('ip', () => ({ stdout: 'unreachable default metric 1\n' })),
     noRoute,
   ],
+  [
+    'a containerd that follows links in checkpoints',
+    host => host.programs.set('k3s', () => ({ stdout: 'k3s version v1.35.5+k3s1 (abc)\n' })),
+    note(
+      'k3s',
+      "server ready; a user's image can read every file of this machine (CVE-2026-53489)",
+      'install k3s v1.35.6 or later',
+    ),
+  ],
+  [
+    'the first k3s without that bug',
+    host => host.programs.set('k3s', () => ({ stdout: 'k3s version v1.35.6+k3s1 (abc)\n' })),
+    ready,
+  ],
   ['no program "ip"', host => host.programs.delete('ip'), ready],
   [
     'a containerd template that syncs images',
