@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { homesFolder, projectsFolder, sharedFolder } from '../model/home.ts';
+import { homesFolder, nobodyId, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import type { InputOf, OutputOf, WantedFolder } from '../model/tasks.ts';
 import { namesIn } from './folder.ts';
@@ -42,10 +42,13 @@ export function ensureParents(top: string, path: string): void {
   let parent = top;
   for (const name of ['', ...namesIn(dirname(path.slice(sharedFolder.length)))]) {
     parent += name && `/${name}`;
-    if (!existsSync(parent)) mkdirSync(parent, { recursive: true, mode: 0o755 });
+    // Each volume is open to all UIDs, so only this folder keeps logins out.
+    const hasVolumes = sharedFolder + parent.slice(top.length) === volumesFolder;
+    if (!existsSync(parent)) mkdirSync(parent, { recursive: true, mode: hasVolumes ? 0o700 : 0o755 });
     const stats = lstatSync(parent);
-    if (!stats.isDirectory() || stats.uid !== 0) throw new Error(`${parent} is not a folder of root`);
-    if ((stats.mode & 0o022) !== 0) chmodSync(parent, 0o755);
+    const isOurs = stats.uid === 0 || (hasVolumes && stats.uid === nobodyId);
+    if (!stats.isDirectory() || !isOurs) throw new Error(`${parent} is not a folder of root`);
+    if ((stats.mode & 0o022) !== 0) chmodSync(parent, hasVolumes ? 0o700 : 0o755);
   }
 }
 

@@ -14,7 +14,7 @@ import {
 import { hostname } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { bytesOf, rawOf } from '../host/raw-paths.ts';
-import { sharedFolder, volumesFolder } from '../model/home.ts';
+import { sharedFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import { type InputOf, type OutputOf, pendingSuffix, type Shared } from '../model/tasks.ts';
 import { ensureParents } from './create-folders.ts';
@@ -23,7 +23,6 @@ import { Merge, Tally } from './merge.ts';
 import { keepOriginals, parents, putBack, setAside, skippedIn } from './set-aside.ts';
 import { discard, isStorageError, mountPrivately, stagingFor, stream, topOf, type Work } from './work.ts';
 
-const volumes = basename(volumesFolder);
 const progressPollMs = 500;
 /** More files that cannot be read mean that the old storage is failing. */
 const unreadableMax = 100;
@@ -44,14 +43,13 @@ export async function tryMount({ storage }: InputOf<'try-mount'>, work: Work): P
   return null;
 }
 
-/** The folders that move one at a time, relative to `top`: each home, each project, and whatever else root has put there. */
+/** The folders that move one at a time, relative to `top`: each home, each project, each namespace's volumes, and whatever else root has put there. */
 function areasIn(top: string): readonly string[] {
   return readdirSync(top, { withFileTypes: true }).flatMap(entry => {
     const { name } = entry;
     if (parents.includes(name) && entry.isDirectory())
       return readdirSync(`${top}/${name}`).map(each => `${name}/${each}`);
-    const isHidden =
-      name === 'lost+found' || (name.startsWith('.') && !(name === volumes && entry.isDirectory()));
+    const isHidden = name === 'lost+found' || name.startsWith('.');
     return isHidden ? [] : [name];
   });
 }
@@ -70,7 +68,7 @@ export async function move({ shared, source }: InputOf<'move'>, work: Work): Pro
     const { entries, cause } = await moveArea(`${from}/${area}`, shared, area, tally, progress);
     if (entries > 0) skipped.push({ area, entries, cause });
     // Other entries of an NFS server are not ours.
-    if (![...parents, volumes].includes(area.split('/')[0] ?? '')) continue;
+    if (!parents.includes(area.split('/')[0] ?? '')) continue;
     refuseOverlap(from, topOf(shared));
     setAside(from, area, skipped);
   }

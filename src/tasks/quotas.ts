@@ -58,15 +58,15 @@ export async function setQuotas(input: InputOf<'set-quotas'>, work: Work): Promi
       ...folders.map(({ id, bytes }) => limit('-p', id, bytes)),
     ]),
   );
-  for (const { path, kind, id } of folders) {
+  // The volumes come last, because counting the folder around them would claim their files.
+  const all = [...folders, ...input.volumes.map(each => ({ ...each, kind: 'service' }))];
+  for (const { path, kind, id } of all) {
     const staging = stagingIn(top, stagingNameOf(path));
     mkdirSync(staging, { recursive: true, mode: 0o700 });
     if (kind === 'project') giveDefaultAcl(staging, id);
     await assign(volume, staging, id);
   }
   for (const { path } of input.volumes) mkdirSync(below(top, path), { recursive: true, mode: 0o700 });
-  // The volumes come last, because counting the folder around them would claim their files.
-  const all = [...folders, ...input.volumes];
   for (const [at, { path, id }] of all.entries()) {
     work.progress(`counting folder ${at + 1} of ${all.length}`);
     await assign(volume, below(top, path), id);

@@ -3,7 +3,7 @@ import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, st
 import { basename, dirname } from 'node:path';
 import { bytesOf, rawOf } from '../host/raw-paths.ts';
 import type { RestoreResult } from '../model/backup.ts';
-import { homesFolder, projectsFolder, sharedFolder } from '../model/home.ts';
+import { homesFolder, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
 import type { Account, InputOf } from '../model/tasks.ts';
 import { type Found, lookUp, topIn, visibleTo } from './catalogue.ts';
 import { ensureParents } from './create-folders.ts';
@@ -18,7 +18,7 @@ import { codeOf, discard, stagedAs, stagingFor, topOf, type Work } from './work.
 type Input = InputOf<'restore'>;
 
 /** The folders whose entries are restored one at a time, so that a repeated restore of everything continues where it was. */
-const containers = [sharedFolder, homesFolder, projectsFolder];
+const containers = [sharedFolder, homesFolder, projectsFolder, volumesFolder];
 
 interface Run {
   readonly input: Input;
@@ -283,7 +283,7 @@ async function fetch(
     accepts: [1],
     onMessage({ message_type: type, percent_done: share }) {
       hasFinished ||= type === 'summary';
-      work.progress(`fetched ${Math.floor(100 * share)} %`);
+      if (!hasFinished) work.progress(`fetched ${Math.floor(100 * share)} %`);
     },
     onError(item, cause) {
       if (/(no space left on device|quota exceeded)$/.test(cause))

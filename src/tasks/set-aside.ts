@@ -10,10 +10,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { homesFolder, projectsFolder } from '../model/home.ts';
+import { homesFolder, projectsFolder, volumesFolder } from '../model/home.ts';
 import { type OutputOf, skippedShape } from '../model/tasks.ts';
 
-export const parents = [homesFolder, projectsFolder].map(each => basename(each));
+export const parents = [homesFolder, projectsFolder, volumesFolder].map(each => basename(each));
 
 type Skipped = OutputOf<'move'>['skipped'];
 

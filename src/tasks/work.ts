@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { mountsFile, mountsFrom, userOf } from '../host/mounts.ts';
-import { sharedFolder, stagingFolder } from '../model/home.ts';
+import { sharedFolder, stagingFolder, volumesFolder } from '../model/home.ts';
 import type { Mountable, Shared } from '../model/tasks.ts';
 
 export interface Work {
@@ -129,7 +129,10 @@ export const stagingNameOf = (path: string) =>
 export function stagingFor(top: string, path: string): string {
   for (let each = path; each.startsWith(`${sharedFolder}/`); each = dirname(each)) {
     const folder = stagingIn(top, stagingNameOf(each));
-    if (existsSync(folder)) return folder;
+    // A new folder for a namespace's volumes first belongs to the quota around it.
+    const isNewInQuota =
+      dirname(each) === volumesFolder && !existsSync(top + each.slice(sharedFolder.length));
+    if (existsSync(folder) && !isNewInQuota) return folder;
   }
   return dirname(stagingIn(top, quotaPrefix));
 }

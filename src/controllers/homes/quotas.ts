@@ -6,7 +6,6 @@ import { Task } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { exportedFolder, volumeFolder, volumeUnit } from '../../integrations/nfs/server.ts';
 import { type HomeUsage, probeFolder, volumesFolder } from '../../model/home.ts';
-import { service as k3s } from '../../model/k3s.ts';
 import { tenantsIn } from '../../model/namespaces.ts';
 import { capacityGib } from '../../model/placement.ts';
 import type { InputOf, WantedFolder } from '../../model/tasks.ts';
@@ -34,11 +33,13 @@ export function limitsOf(view: ClusterView, folders: readonly WantedFolder[], ar
     kind === 'project'
       ? projects.find(({ name }) => groups.some(each => each.name === name && each.gid === id))
       : users.find(({ uid }) => uid === id);
+  // Files that are already staged could not be moved into a quota that begins meanwhile. Unlike homes, volumes come with the start of k3s.
+  const limited = folders.filter(each => hasQuota(each) && !(areOff && each.path === volumesFolder));
   return {
     defaultBytes: usual,
     defaultInodes: Math.floor((inodeShare * capacity) / 512),
-    folders: folders.filter(hasQuota).map(each => ({ ...each, bytes: bytesOf(ownerOf(each)) || usual })),
-    volumes: view.assignments.some(({ service }) => service === k3s)
+    folders: limited.map(each => ({ ...each, bytes: bytesOf(ownerOf(each)) || usual })),
+    volumes: limited.some(({ path }) => path === volumesFolder)
       ? tenantsIn(view).map(({ namespace, id }) => ({ path: `${volumesFolder}/${namespace}`, id }))
       : [],
     // What somebody was given on purpose counts for more than the default.
