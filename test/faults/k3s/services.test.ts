@@ -60,19 +60,22 @@ const ready = (name: string) => `kubectl wait --for=condition=Ready --timeout=9m
 
 step('a user follows the example, and opens her service from the tailnet', async () => {
   await startMachines(3);
+  const root = new Login(members[0], 'root');
+  const configure = (filter: string) =>
+    root.run(`clusterctl config show -o json | jq '.k3s |= (${filter})' >cluster.json
+clusterctl config apply -f cluster.json --yes || test $? = 6`);
+  await root.run(
+    `${initLine}; clusterctl user add ada; clusterctl user add bob; clusterctl project add vision --member ada bob`,
+  );
+  for (const host of members.slice(1)) await joinCluster(host, members[0]);
   // The lab has no images of CoreDNS and the metrics server. One server saves time on these kernels; people.test.ts has three.
-  await asRoot(
-    members[0],
-    `${initLine}; clusterctl user add ada; clusterctl user add bob; clusterctl project add vision --member ada bob
-clusterctl config show -o json | jq '.k3s.servers = 1 | .k3s.disable += ["coredns", "metrics-server"]' >cluster.json
-clusterctl config apply -f cluster.json --yes || test $? = 6
-clusterctl k3s enable`,
+  await configure(
+    '.servers = 1 | .roles = { "node-a": "agent", "node-b": "agent" } | .disable += ["coredns", "metrics-server"]',
   );
-  await Promise.all(members.slice(1).map(host => joinCluster(host, members[0])));
-  await new Login(members[0], 'root').until(
-    'clusterctl service show k3s | grep -Ec "^(server|agent) +node-. +ready"',
-    /^3/,
-  );
+  await root.run('clusterctl k3s enable');
+  await root.until('clusterctl service show k3s | grep -Ec "^(server|agent) +node-. +ready"', /^3/);
+  // The restored cluster will have only node-a.
+  await configure('.roles = {}');
   await waitForHealthy(members[0]);
   const page = readFileSync(new URL('../../../docs/kubernetes.md', import.meta.url), 'utf8');
   await ada.run(`cat >web.yaml <<'END'\n${/```yaml\n(.*?)```/s.exec(page)?.[1]}END`);
@@ -134,19 +137,30 @@ step('root in a pod reaches no port of the cluster, and no pod of another person
   const everything = { podSelector: {}, policyTypes: ['Egress'], egress: [{}] };
   await bob.run(creating(object('networking.k8s.io/v1', 'NetworkPolicy', 'all', { spec: everything })));
   for (const login of [ada, bob]) await login.run(`${creating(pod('shell', onHost))}${ready('shell')}`);
-  const open = (login: Login, address: string, ports: string, options = '') =>
+  const open = (login: Login, address: string, ports: string) =>
     login.run(
-      `kubectl exec shell -- sh -c 'for p in ${ports}; do nc -w 2 ${options} ${address} $p -e true 2>/dev/null && echo $p & done; wait' | sort -n | xargs`,
+      `kubectl exec shell -- sh -c 'for p in ${ports}; do nc -w 2 ${address} $p -e true 2>/dev/null && echo $p & done; wait' | sort -n | xargs`,
     );
   const ports = '22 649 650 651 745 2379 2380 6443 6817 6818 7443 10250';
   const gateways = (await ada.run("kubectl get nodes -o jsonpath='{..podCIDR}'"))
+    .trim()
     .split(' ')
     .map(each => each.replace('/24', ''));
   for (const address of [...members.map(({ ip }) => ip), ...gateways])
     assert.match(await open(bob, address, ports), /^22( 6443)?\n$/, address);
   assert.equal(await open(bob, '10.43.0.1', '443'), '443\n', 'the Kubernetes API');
   assert.equal(await open(bob, laptop.ip, '8000'), '8000\n');
-  assert.equal(await open(bob, laptop.ip, '8000', '-p 700'), '\n', 'a port that an NFS server would trust');
+  // The image's nc cannot choose its own port.
+  const network = `$(k3s crictl inspectp $(k3s crictl pods -q --namespace bob) | jq .info.pid)`;
+  const fromPort = async (port: number) =>
+    (await attempt(host, `nsenter -t ${network} -n curl -s -m 10 --local-port ${port} ${laptop.ip}:8000`))
+      .exitCode;
+  const timedOut = 28;
+  assert.deepEqual(
+    [await fromPort(7000), await fromPort(700)],
+    [0, timedOut],
+    'an NFS server trusts low ports',
+  );
   const web = (await ada.run("kubectl get service web -o jsonpath='{.spec.clusterIP}'")).trim();
   assert.deepEqual([await open(ada, web, '80'), await open(bob, web, '80')], ['80\n', '\n']);
   await Promise.all([ada.run('kubectl delete pod shell files'), bob.run('kubectl delete pod shell')]);
@@ -154,19 +168,20 @@ step('root in a pod reaches no port of the cluster, and no pod of another person
 
 step("the pod's machine loses power, and the service returns with its data", async t => {
   const nodeOf = (what: string) => ada.run(`kubectl get pods -l app=${what} -o jsonpath='{..nodeName}'`);
-  // The first machine is the server of k3s, and the second has a copy of the shared folders.
-  const [server, lost, survivor] = members as readonly [Host, Host, Host];
+  // The worst case: the lost machine also serves the volumes.
+  const [lost, survivor, server] = members as readonly [Host, Host, Host];
+  assert.match(await asRoot(server, 'clusterctl service show home'), /^file-server +node-a/m);
   const change = (verb: string) => asRoot(server, `kubectl ${verb} ${server.name} ${survivor.name}`);
   await change('cordon');
   await ada.run('kubectl delete pods --all');
   await ada.until(sql('select value from results'), /^kept$/m);
   await untilServed(lost);
   await change('uncordon');
-  assert.deepEqual([await nodeOf('web'), await nodeOf('db')], [lost.name, lost.name]);
-  await asRoot(server, 'clusterctl backup set /srv/backup --yes');
+  assert.deepEqual([await nodeOf('web'), await nodeOf('db')], [`${lost.name}\n`, `${lost.name}\n`]);
+  await asRoot(lost, 'clusterctl backup set /srv/backup --yes');
   assert.doesNotMatch((await attempt(server, 'clusterctl status')).text, /lacks/);
   const password = await asRoot(server, 'clusterctl backup password');
-  backup = { password, repository: await asRoot(server, 'tar -czC /srv backup | base64') };
+  backup = { password, repository: await asRoot(lost, 'tar -czC /srv backup | base64') };
   await lab.powerOff(lost.name);
   const startMs = performance.now();
   await untilServed(survivor);
