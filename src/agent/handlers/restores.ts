@@ -119,6 +119,8 @@ export const restoreCluster: Handler<'RestoreCluster'> = async (
   const found = (await askRunner(admin, 'backup.list', { uid: 0 })).find(({ id }) => id === backup);
   if (!found) throw notFound('no-such-backup', `backup ${backup} not found`);
   const spec = { backup, cluster: found.cluster, hasHomes: found.hasHomes };
+  if (onlyKubernetes && !(await askRunner(admin, 'backup.extractObjects', { backup })))
+    throw notFound('no-such-backup', `backup ${backup} has no Kubernetes objects`);
   if (onlyKubernetes)
     return dryRun
       ? {}

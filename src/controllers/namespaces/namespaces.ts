@@ -60,6 +60,8 @@ class Keeper implements RoleGroup {
   readonly name = service;
   readonly #objects: Objects;
   #namespaces: Namespaces | undefined;
+  /** For each problem, the version of the users' settings with which it began. */
+  #problemsSince: ReadonlyMap<string, number> = new Map();
   #status: NonNullable<ServiceReport['status']> = {};
 
   constructor(objects: Objects) {
@@ -88,8 +90,12 @@ class Keeper implements RoleGroup {
       );
       if (lacking && problems.length === 0)
         throw new Waiting('tokens', `waiting for the token of ${lacking.name}`);
+      const version = view.settings.users?.version ?? 0;
+      this.#problemsSince = new Map(problems.map(each => [each, this.#problemsSince.get(each) ?? version]));
+      // The command that has caused a problem must not report success, but later commands must not wait for it.
+      const isUnfinished = [...this.#problemsSince.values()].includes(version);
       this.#status = {
-        kubernetesVersion: view.settings.users?.version ?? 0,
+        kubernetesVersion: isUnfinished ? Math.max(0, version - 1) : version,
         credentialsId: createHash('sha256').update(JSON.stringify(credentials)).digest('hex').slice(0, 16),
         addresses: await this.#metricsServers(),
       };

@@ -59,7 +59,7 @@ clusterctl project add vision --member ada bob; clusterctl user add odd`,
   );
   await bob.run('mkdir .kube; echo "contexts: [{ name: minikube }]" >.kube/config');
   await new Login(a, 'odd').run('mkdir .kube; mkfifo .kube/config');
-  await asRoot(a, 'clusterctl k3s enable');
+  await asRoot(a, 'clusterctl backup set /srv/backup --yes; clusterctl k3s enable');
   await untilOutput(a, 'clusterctl service show k3s | grep -Ec "^server +node-. +ready"', /^3/);
   await waitForHealthy(a);
   for (const host of members)
@@ -85,6 +85,17 @@ step('a new user has her namespace when "user add" returns, but never one of the
   assert.match(await guide.follow('kubectl get nodes', inLogin), /^node-c +Ready/m);
   assert.match(await new Login(a, 'cem.k').run('kubectl get pods'), /in cem-k-\d+ namespace/);
   assert.match(await new Login(a, 'default').run('kubectl get pods'), /in default-\d+ namespace/);
+});
+
+step('a change of the users fails if Kubernetes cannot follow it, but later changes do not', async () => {
+  const root = new Login(a, 'root');
+  await root.run('kubectl create namespace eve');
+  await root.refused(
+    'clusterctl user add eve --timeout 30s',
+    /namespace eve: it does not belong to the user eve/,
+  );
+  await root.run('clusterctl user add fay; kubectl label namespace eve clusteros.io/owner=$(id -u eve)');
+  await new Login(a, 'eve').until('kubectl get pods', /No resources found in eve namespace/);
 });
 
 step('an ordinary pod may be root, and gets limits', async () => {
@@ -355,7 +366,11 @@ step('deleted objects come back from the backup, and Helm goes on with its relea
   const listing =
     'kubectl get deployments,services,jobs,cronjobs,secrets,roles -o custom-columns=:kind,:metadata.name,:spec.ports[0].nodePort';
   const before = await ada.run(listing);
-  await asRoot(a, 'clusterctl backup set /srv/backup --yes');
+  await new Login(a, 'root').refused(
+    'clusterctl backup restore --kubernetes --yes',
+    /has no Kubernetes objects/,
+  );
+  await asRoot(a, 'clusterctl backup now');
   await ada.run(
     'kubectl delete deployments,services,jobs,cronjobs,secrets,roles --all; kubectl delete pod huge',
   );
