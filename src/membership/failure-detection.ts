@@ -80,7 +80,12 @@ export function tcpProbed(node: LocalNode, id: string, outcome: TcpProbeOutcome,
   // After an outage, TCP may wait as long as the outage lasted before it retransmits (RFC 6298, section 5.5). A new stream is faster.
   const stallsMax = node.prober.hadOutage(id) ? 1 : usualMax;
   const record = node.table.get(id);
-  if (stalls < stallsMax || !record || !node.streams.has(id)) return;
+  if (stalls === 0 || !record || !node.streams.has(id)) return;
+  if (stalls < stallsMax) {
+    // One answer on a link that was lossy before may be luck. Ask again at once, because the next probe is seconds away.
+    if (node.prober.isDown(id)) node.effects.push({ kind: 'tcp-probe', address: record.address });
+    return;
+  }
   node.prober.reconnecting(id);
   node.disconnect(id);
   node.streams.hurry(record.address);

@@ -222,10 +222,14 @@ export class Prober {
     return probe.stalls;
   }
 
-  /** True if a link that was good has been down completely, and has carried no message since. */
+  /** True if a link has been down completely, and has carried no message since. */
+  isDown(subject: string): boolean {
+    return (this.#probes.get(subject)?.unanswered ?? 0) >= outageProbes;
+  }
+
+  /** Like {@link isDown}, for a link that was good before. */
   hadOutage(subject: string): boolean {
-    const probe = this.#probes.get(subject);
-    return probe !== undefined && probe.unanswered >= outageProbes && probe.lossWhenHeard < doubtfulLoss;
+    return this.isDown(subject) && (this.#probes.get(subject)?.lossWhenHeard ?? 1) < doubtfulLoss;
   }
 
   /** Forgets an outage, so that it causes only one reconnection. */
@@ -294,7 +298,9 @@ export class Prober {
     probe.probeTcp = undefined;
     const there = connected.has(id);
     const timeoutMs = probe.quality.timeoutMs() * healthMultiplier;
-    probe.deadlineMs = there ? nowMs + Math.min(timeoutMs, slowTimeoutMaxMs) : nowMs;
+    // After a TCP probe without an answer, the next one is the fastest way to learn that the link is back.
+    probe.deadlineMs =
+      there && probe.unanswered === 0 ? nowMs + Math.min(timeoutMs, slowTimeoutMaxMs) : nowMs;
     if (!there) return;
     probe.last = { seq: probe.seq, sentAtMs: nowMs };
     actions.push({ kind: 'ping', to: id, seq: probe.seq });

@@ -100,6 +100,34 @@ inCluster('S17c: a connection that is stuck in TCP retransmission is replaced', 
   await world.settleDown();
 });
 
+inCluster(
+  'S17d: after a gap, nobody waits for TCP to retransmit, even on links that were lossy',
+  5,
+  30,
+  async (world, seed) => {
+    const { network, machines } = world;
+    const hit = seed % 3 === 0 ? machines : [world.machine(seed % 5)];
+    const links = hit.flatMap(one =>
+      world.others(one).flatMap(other => [[one.id, other.id] as const, [other.id, one.id] as const]),
+    );
+    for (const [from, to] of links) network.lossy(from, to, seed % 2 === 0 ? 0.3 : 0);
+    await world.run(15_000);
+    for (const [from, to] of links) network.cutOneWay(from, to);
+    const gapMs = 8000 + 1000 * (seed % 18);
+    await world.run(gapMs);
+    network.healAll();
+    // TCP's next attempt can be as far away as its first one.
+    for (const [from, to] of links) network.stall(from, to, gapMs);
+    const leaders = () => new Set(machines.map(({ agent }) => agent?.leadership.leader));
+    await world.runUntil(
+      () => leaders().size === 1 && !leaders().has(''),
+      3000,
+      'all follow one leader again',
+    );
+    await world.settleDown(120_000);
+  },
+);
+
 inCluster('S18: tables become equal although one link loses large messages', 4, 15, async world => {
   const sinceMs = world.timeline.nowMs;
   const [a, b] = [world.machine(0), world.machine(1)];

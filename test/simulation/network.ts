@@ -86,6 +86,8 @@ export class VirtualNetwork {
   }
   /** Holds back all messages on the current connection from node `a` to node `b`, as TCP does after it has lost a segment many times. */
   stall(a: string, b: string, durationMs: number): void {
+    // What is under way must not arrive earlier either.
+    this.#renew(`${a} ${b}`);
     this.#arrivals.set(`${a} ${b}`, this.#timeline.nowMs + durationMs);
   }
   /** Limits the bandwidth between two nodes in each direction. Messages wait in a queue. */
