@@ -4,19 +4,21 @@ import { parseArgs } from 'node:util';
 import { version } from '../../src/api/version.ts';
 import { missingForSoak } from '../../test/harness/cluster/cluster.ts';
 import { prepareMembers } from '../../test/harness/cluster/large-cluster.ts';
+import { Cluster as Voters } from '../election/cluster.ts';
 import { etcd } from '../election/etcd.ts';
+import { killLeaders } from '../election/kill.ts';
 import { nodeAgent as voter } from '../election/node-agent.ts';
-import { RowContext as ElectionContext } from '../election/row-context.ts';
-import { rows as electionRows } from '../election/rows/all.ts';
+import { writeSerially } from '../election/write.ts';
+import { Cluster as Members } from '../membership/cluster.ts';
+import { killMembers } from '../membership/kill.ts';
 import { nodeAgent as member } from '../membership/node-agent.ts';
-import { RowContext as MembershipContext } from '../membership/row-context.ts';
-import { rows as membershipRows } from '../membership/rows/all.ts';
 import { serf } from '../membership/serf.ts';
 import { type Measure, runBench } from '../testbed/bench.ts';
 import { rowsNamed, wholeNumber } from '../testbed/options.ts';
 import { logProgress } from '../testbed/progress.ts';
 import { Report } from '../testbed/report.ts';
 import { missingPrograms } from '../testbed/requirements.ts';
+import type { Resources } from '../testbed/resources.ts';
 import { mebibytes, median, milliseconds, percent, seconds, single, summary } from '../testbed/samples.ts';
 import type { Figure } from '../testbed/table.ts';
 import { equip, form, idle } from './growth.ts';
@@ -137,44 +139,45 @@ const growth: Part = {
   },
 };
 
-/** Of the rows of the other two benchmarks, these figures are shown. */
-const shown = /all others (know the new leader|mark it as failed)|serial durable write through the leader/;
-
 const peers: Part = {
   name: 'peers',
   async run(report, measure) {
-    const add = (size: number, about: string, peer: string, figures: readonly Figure[] | undefined) => {
-      const named = figures
-        ?.filter(({ what }) => shown.test(what))
-        .map(each => ({ ...each, text: peer + each.text }));
-      report.add(peer === '' ? ours : theirs, size, about, named);
+    const compare = async <Program>(
+      { size, ...figure }: Omit<Figure, 'text'> & { readonly size: number },
+      programs: Readonly<Record<string, Program>>,
+      run: (program: Program, made: Resources) => Promise<string>,
+    ) => {
+      for (const [name, program] of Object.entries(programs)) {
+        logProgress(`${name}: ${figure.what}`);
+        const text = await measure(figure.what, made => run(program, made));
+        const [column, label] = name === ours ? [ours, ''] : [theirs, `${name}: `];
+        report.add(column, size, figure.what, text ? [{ ...figure, text: label + text }] : undefined);
+      }
     };
-    for (const row of rowsNamed('kill,write', electionRows))
-      for (const [peer, each] of [
-        ['', voter],
-        ['etcd: ', etcd],
-      ] as const) {
-        logProgress(`${each.name}: ${row.about}`);
-        add(
-          3,
-          row.about,
-          peer,
-          await measure(row.name, made => row.measure(new ElectionContext(each, runs, made))),
-        );
-      }
-    for (const row of rowsNamed('kill', membershipRows))
-      for (const [peer, each] of [
-        ['', member],
-        ['Serf: ', serf],
-      ] as const) {
-        logProgress(`${each.name}: ${row.about}`);
-        add(
-          10,
-          row.about,
-          peer,
-          await measure(row.name, made => row.measure(new MembershipContext(each, 10, runs, made))),
-        );
-      }
+    const onVoters =
+      (run: (cluster: Voters) => Promise<string>) => async (program: typeof etcd, made: Resources) => {
+        const cluster = await Voters.form(program, made);
+        return await run(cluster).finally(() => cluster.close());
+      };
+    await compare(
+      {
+        size: 3,
+        what: 'SIGKILL to the leader → all others know the new leader',
+        goal: '≤ 0.4 s (worst ≤ 1.5 s)',
+      },
+      { [ours]: voter, etcd },
+      onVoters(cluster => killLeaders(cluster, runs)),
+    );
+    await compare(
+      { size: 3, what: 'serial durable write through the leader', goal: '≤ 2 × etcd' },
+      { [ours]: voter, etcd },
+      onVoters(writeSerially),
+    );
+    await compare(
+      { size: 10, what: 'SIGKILL to one agent → all others mark it as failed' },
+      { [ours]: member, Serf: serf },
+      async (program, made) => killMembers(await Members.form(program, made, 10), runs),
+    );
   },
 };
 

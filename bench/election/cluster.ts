@@ -46,12 +46,6 @@ export class Cluster extends AgentGroup {
     return leader;
   }
 
-  /** Returns the running members that do not lead. */
-  followers(): Member[] {
-    const leader = this.leader();
-    return this.agents.filter(member => member !== leader);
-  }
-
   /** Returns the connection to a member. It continues to work after the member has been restarted. */
   connectionTo({ spec }: Member): Connection {
     const connection = this.#connections.get(spec);
@@ -70,11 +64,11 @@ export class Cluster extends AgentGroup {
     return member;
   }
 
-  /** Terminates a member with a signal. @returns the time of the signal */
-  end(member: Member, signal: 'SIGKILL' | 'SIGTERM'): number {
+  /** Kills a member. @returns the time of the signal */
+  kill(member: Member): number {
     this.#members.delete(member.spec);
     const atMs = performance.now();
-    member.child.kill(signal);
+    member.child.kill('SIGKILL');
     return atMs;
   }
 

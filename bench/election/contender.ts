@@ -11,7 +11,6 @@ export type Observation =
 
 /** A member's answer to a status request. */
 export interface Status {
-  readonly leads: boolean;
   /** True if the member votes and knows a leader, and the cluster has all its voters. */
   readonly isSettled: boolean;
   /** Index of the last log entry. */
@@ -23,8 +22,6 @@ export interface Connection {
   status(): Promise<Status>;
   /** Adds an entry to the log. Resolves when a majority has stored the entry durably and it has been applied. */
   write(): Promise<void>;
-  /** Asks the leader to transfer its leadership. @param target name of the new leader, as in the logs */
-  transfer(target: string): Promise<void>;
   close(): void;
 }
 

@@ -99,10 +99,9 @@ function connect(spec: AgentSpec, timeoutMs: number): Connection {
   let written = 0;
   return {
     async status() {
-      const { header, leader, raftIndex } = await ask<ClusterStatus>(maintenance, 'Status', {});
+      const { leader, raftIndex } = await ask<ClusterStatus>(maintenance, 'Status', {});
       const hasLeader = leader !== undefined && leader !== '0';
       return {
-        leads: hasLeader && leader === header.member_id,
         isSettled: hasLeader,
         lastIndex: Number(raftIndex),
       };
@@ -111,9 +110,6 @@ function connect(spec: AgentSpec, timeoutMs: number): Connection {
       written += 1;
       const [key, value] = ['bench', String(written)].map(text => Buffer.from(text));
       await ask(store, 'Put', { key, value });
-    },
-    async transfer(target) {
-      await ask(maintenance, 'MoveLeader', { targetID: BigInt(`0x${target}`).toString() });
     },
     close() {
       store.close();
@@ -124,7 +120,6 @@ function connect(spec: AgentSpec, timeoutMs: number): Connection {
 
 /** The part of the answer that the benchmark uses. 64-bit numbers are strings, and fields with the value zero are absent. */
 interface ClusterStatus {
-  readonly header: { readonly member_id: string };
   readonly leader?: string;
   readonly raftIndex: string;
 }

@@ -31,16 +31,12 @@ function connectionOf(client: AdminClient): Connection {
       const { role, leader, voters, logIndex } = await client.getStatus();
       const votes = role === 'leader' || role === 'voter';
       return {
-        leads: role === 'leader',
         isSettled: votes && leader !== '' && voters === memberCount,
         lastIndex: logIndex,
       };
     },
     async write() {
       await client.changeVoting({ count: memberCount });
-    },
-    async transfer(target) {
-      await client.transferLeader({ member: target });
     },
     close: () => client.close(),
   };

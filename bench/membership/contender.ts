@@ -1,15 +1,8 @@
-// Interface to a program that the benchmark can measure: how to start it, how to read its log, and how to read its member table.
+// Interface to a program that the benchmark can measure: how to start it, and how to read its log.
 import type { AgentSpec } from '../testbed/agent-group.ts';
 
-/** The kinds of relevant log lines. `suspected` and `refuted` do not change the state of a member. */
-export type ObservationKind =
-  | 'listening'
-  | 'alive'
-  | 'suspected'
-  | 'degraded'
-  | 'failed'
-  | 'left'
-  | 'refuted';
+/** The kinds of relevant log lines. */
+export type ObservationKind = 'listening' | 'alive' | 'degraded' | 'failed' | 'left';
 
 export interface Observation {
   readonly kind: ObservationKind;
@@ -30,10 +23,6 @@ export interface Contender {
   argv(spec: AgentSpec, seeds: readonly string[]): string[];
   /** Parses a log line; undefined if the line is irrelevant. */
   observation(line: string): Observation | undefined;
-  /** The command that prints an agent's member table as JSON. */
-  tableArgv(spec: AgentSpec): string[];
-  /** Returns the names of the members that are present according to the table. */
-  presentIn(table: string): string[];
   /** Name and version of the program, for the report. */
   version(): string;
 }

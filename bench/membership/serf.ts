@@ -11,10 +11,8 @@ const patterns: readonly (readonly [RegExp, ObservationKind])[] = [
   // Serf prints this line after it has opened its sockets and before it joins. It delays all other log lines until it has joined.
   [/==> Starting Serf agent RPC/, 'listening'],
   [/serf: EventMemberJoin: (\S+)/, 'alive'],
-  [/memberlist: Suspect (\S+) has failed/, 'suspected'],
   [/serf: EventMemberFailed: (\S+)/, 'failed'],
   [/serf: EventMemberLeave: (\S+)/, 'left'],
-  [/memberlist: Refuting a suspect message/, 'refuted'],
 ];
 
 export const serf: Contender = {
@@ -41,11 +39,6 @@ export const serf: Contender = {
       if (found !== null) return { kind, member: found[1] ?? '' };
     }
     return undefined;
-  },
-  tableArgv: spec => ['serf', 'members', '-rpc-addr', rpcOf(spec), '-format', 'json'],
-  presentIn(table) {
-    const { members } = JSON.parse(table) as { readonly members: { name: string; status: string }[] };
-    return members.filter(({ status }) => status === 'alive').map(({ name }) => name);
   },
   version() {
     const own = outputOf('serf', 'version').split('\n')[0] ?? '';

@@ -12,36 +12,23 @@ export interface MemberState {
 }
 
 /** A relevant log line of an agent. */
-export interface LogEvent extends Observation {
+interface LogEvent extends Observation {
   readonly atMs: number;
-  /** The name of the agent that logged the line. */
-  readonly by: string;
 }
 
 export class WatchedAgent {
   readonly spec: AgentSpec;
   readonly child: Child;
-  readonly spawnedAtMs: number;
   readonly #states = new Map<string, MemberState>();
   #listening: LogEvent | undefined;
 
-  /** @param onEvent called for each relevant log line */
-  constructor(
-    spec: AgentSpec,
-    child: Child,
-    contender: Contender,
-    spawnedAtMs: number,
-    onEvent: (event: LogEvent) => void,
-  ) {
+  constructor(spec: AgentSpec, child: Child, contender: Contender) {
     this.spec = spec;
     this.child = child;
-    this.spawnedAtMs = spawnedAtMs;
     const take = (line: string) => {
       const observation = contender.observation(line);
       if (observation === undefined) return;
-      const event = { ...observation, atMs: performance.now(), by: spec.name };
-      this.#note(event);
-      onEvent(event);
+      this.#note({ ...observation, atMs: performance.now() });
     };
     for (const line of [...child.stdout, ...child.stderr]) take(line);
     child.onLine(take);
@@ -72,7 +59,7 @@ export class WatchedAgent {
   #note(event: LogEvent): void {
     const { kind, member, atMs, epoch } = event;
     if (kind === 'listening') this.#listening ??= event;
-    if (kind === 'listening' || kind === 'suspected' || kind === 'refuted') return;
+    if (kind === 'listening') return;
     const before = this.#states.get(member);
     if (before?.kind === kind && before.epoch === epoch) return;
     this.#states.set(member, { kind, sinceMs: atMs, epoch });

@@ -2,9 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { newClusterKey, nodeAgent as program } from '../../test/harness/agents/agent-host.ts';
+import { newClusterKey } from '../../test/harness/agents/agent-host.ts';
 import type { AgentSpec } from './agent-group.ts';
 import { outputOf } from './debian-package.ts';
+
+const program = `${import.meta.dirname}/../../bin/node-agent`;
 
 const port = 7443;
 const checkout = fileURLToPath(new URL('../../', import.meta.url));

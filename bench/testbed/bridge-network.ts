@@ -1,6 +1,4 @@
-// A network with one namespace per agent, each connected to a bridge. A benchmark can disconnect an agent, drop packets on a link, and
-// measure the traffic of each agent. There is no ARP, so packets to a disconnected agent are lost silently. The similar network in
-// test/harness/lab/network.ts supports only 26 hosts.
+// A network with one namespace per agent, each connected to a bridge.
 import { runOutside } from '../../test/harness/lab/network.ts';
 import { mtuBytes } from './limits.ts';
 import { addressOf, type Network, numbersTo } from './network.ts';
@@ -49,11 +47,6 @@ export class BridgeNetwork implements Network {
     const namespace = this.#hosts.get(number);
     if (namespace === undefined) throw new RangeError(`this network has no host ${number}`);
     return namespace;
-  }
-
-  /** Disconnects an agent from the bridge. The agent's own interface stays up. */
-  async disconnect(number: number): Promise<void> {
-    await batch(this.#switch, [`link set ${portOf(number)} nomaster`]);
   }
 
   /** Connects an agent to the bridge. The bridge does not learn addresses, so it needs a static forwarding entry. */

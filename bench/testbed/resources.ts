@@ -42,7 +42,10 @@ export class Resources {
   ): Promise<Child> {
     this.#refuseWhenRemoved();
     const enter = ['ip', 'netns', 'exec', namespace, 'setpriv', '--pdeathsig', 'KILL', '--'];
-    const child = await Child.launch([...enter, ...argv], {
+    // An agent that could see this computer's systemd would take over the computer.
+    const alone = ['unshare', '--pid', '--mount-proc', '--kill-child=KILL'];
+    const child = await Child.launch([...enter, ...alone, ...argv], {
+      wrapped: true,
       env: { ...environment, HOME: this.folder, ...env },
     });
     this.#children.add(child);

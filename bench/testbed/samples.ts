@@ -18,10 +18,6 @@ export interface Unit {
 export const seconds: Unit = { name: 's', digits: 2, divisor: 1000 };
 export const milliseconds: Unit = { name: 'ms', digits: 1, divisor: 1 };
 export const percent: Unit = { name: '%', digits: 2, divisor: 1 };
-export const bytesPerSecond: Unit = { name: 'B/s', digits: 0, divisor: 1 };
-export const packetsPerSecond: Unit = { name: '/s', digits: 1, divisor: 1 };
-export const writesPerSecond: Unit = { name: '/s', digits: 0, divisor: 1 };
-export const flushesPerSecond: Unit = { name: '/s', digits: 2, divisor: 1 };
 export const mebibytes: Unit = { name: 'MiB', digits: 1, divisor: 1 << 20 };
 
 /** Returns the median. A missing sample counts as infinite. */

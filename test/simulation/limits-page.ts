@@ -115,7 +115,7 @@ writeFileSync(
 Measured with \`src/membership\` on a virtual network with a delay of 0.5 to 8 ms in each direction, in virtual time. Each cell
 shows minimum / **median** / maximum over the seeds. All members start within one second, each with the addresses of three
 others. Bytes include 88 bytes of overhead for each message (gRPC, HTTP/2, TLS, TCP/IP), but not TCP acknowledgements.
-For measurements of real processes see [bench/membership](../bench/membership/README.md).
+For measurements of real processes see [Performance](performance.md).
 
 ${begin}
 ${table}
