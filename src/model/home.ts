@@ -133,13 +133,6 @@ export const isOfStorage = ({ role }: ServiceReport) => role === serverRole || r
 export const storageReport = ({ reports }: ViewNode): ServiceReport | undefined =>
   reports.find(each => each.service === service && isOfStorage(each));
 
-/** Whether an earlier version has put the files on GlusterFS. Only that storage had roles in the log. */
-export const hadGluster = (view: ClusterView): boolean =>
-  usesReplicas(view) && view.assignments.some(each => each.service === service);
-
-export const glusterText =
-  'the shared folders are on GlusterFS, which this version leaves alone: run "clusterctl backup now", create a new cluster, and run "clusterctl backup restore --all" there';
-
 export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
   reports.find(each => each.service === service && each.role === 'mount');
 

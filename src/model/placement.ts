@@ -3,7 +3,7 @@
 // Every move is made of two changes. The leader replaces the standby, which DRBD then resyncs. The server hands over to a current standby.
 
 import { type Disruption, isEvacuating, isHere, type Work } from './drains.ts';
-import { hadGluster, mountReport, service, storageReport, usesReplicas } from './home.ts';
+import { mountReport, service, storageReport, usesReplicas } from './home.ts';
 import { runningOperations } from './operations.ts';
 import { isMeasuring, sitesOf } from './sites.ts';
 import { type Copy, copiesOf, type Place, type StorageChange, type Volume } from './state/storage.ts';
@@ -165,7 +165,7 @@ export function decideStorage(view: ClusterView): Decision[] {
 }
 
 function creation(view: ClusterView): StorageChange | undefined {
-  if (!usesReplicas(view) || hadGluster(view) || isMeasuring(view.nodes)) return undefined;
+  if (!usesReplicas(view) || isMeasuring(view.nodes)) return undefined;
   const places = wantedPlaces(view);
   const [place] = places;
   const room = Math.min(...places.map(each => statusOf(memberAt(view, each)).capacityGib ?? 0));

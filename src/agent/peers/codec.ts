@@ -126,9 +126,7 @@ function fieldIn(name: string, value: unknown): unknown {
 /** Returns the greeting in the first frame of a stream. @throws FrameError */
 export function greetingFrom({ hello }: Frame__Output): Greeting {
   if (!hello) throw new FrameError('the first message was not a Hello');
-  // Later versions stay compatible, but 0.2.0 had other log commands.
-  if (hello.protocol < 2)
-    throw new FrameError('the peer runs ClusterOS 0.2.0: see "Move from 0.2.0" in software.md');
+  if (hello.protocol < 2) throw new FrameError('the peer runs a ClusterOS from before 0.3.0');
   const { epoch, boot, name, address, device, record } = hello;
   return {
     epoch: count(epoch, 'epoch'),

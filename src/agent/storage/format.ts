@@ -4,19 +4,17 @@ import { join } from 'node:path';
 import { usageError } from '../start-error.ts';
 import { readIfThere, writeDurably } from './durable-file.ts';
 
-/** ClusterOS 0.2.0 wrote no such file. From 0.3.0 on, the number changes only if an older agent must not start from the folder. */
+/** The number changes only if an older agent must not start from the folder. */
 const format = '1';
 const fileIn = (dataDir: string) => join(dataDir, 'format');
 
 /** Changes nothing. @throws StartError unless the folder is new, or has this agent's format */
 export async function checkFormat(dataDir: string): Promise<void> {
   if (!existsSync(join(dataDir, 'log'))) return;
-  const found = (await readIfThere(fileIn(dataDir)))?.trim();
+  const found = (await readIfThere(fileIn(dataDir)))?.trim() ?? 'none';
   if (found === format) return;
   throw usageError(
-    found === undefined
-      ? `the data folder ${dataDir} is from ClusterOS 0.2.0, which this version cannot read. Nothing was changed. Install 0.2.0 again, and run "clusterctl backup FILE". Then move the folder aside on every member, create a new cluster with this version and the same cluster key, and run "clusterctl backup restore --file FILE" (see "Move from 0.2.0" in software.md)`
-      : `the data folder ${dataDir} has format ${found.slice(0, 20)}, but this agent reads only format ${format}. Nothing was changed: install the version of ClusterOS that wrote it`,
+    `the data folder ${dataDir} has format ${found.slice(0, 20)}, but this agent reads only format ${format}. Nothing was changed: install the version of ClusterOS that wrote it, or move the folder aside and restore a backup`,
   );
 }
 

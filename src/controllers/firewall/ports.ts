@@ -3,7 +3,6 @@
 import { apiPort, etcdPorts, kubeletPort, localPorts } from '../../integrations/k3s/names.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { accountingPort, controllerPort, workerPort } from '../../integrations/slurm/names.ts';
-import { hadGluster } from '../../model/home.ts';
 import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -12,8 +11,6 @@ const tcp = (number: number, from: Port['from'] = 'members'): Port => ({ protoco
 const udp = (number: number): Port => ({ protocol: 'udp', number, from: 'members' });
 const forRoot = (port: Port): Port => ({ ...port, rootClients: true });
 const rationed = (port: Port): Port => ({ ...port, isRationed: true });
-
-const glusterdPort = 24_007;
 
 /** rpcbind, which the NFS packages install, and the LLMNR responder of systemd-resolved. The cluster needs neither. */
 export const helperPorts: readonly Port[] = [tcp(111), udp(111), tcp(5355), udp(5355)];
@@ -34,7 +31,6 @@ export const canRun = ({ capabilities }: ViewNode, service: string): boolean =>
 export function servicePorts(view: ClusterView, own: ViewNode): readonly Port[] {
   return [
     ...(canRun(own, 'slurm') ? [tcp(controllerPort), tcp(workerPort), tcp(accountingPort)] : []),
-    ...(hadGluster(view) ? [forRoot(tcp(glusterdPort))] : []),
     ...(canRun(own, 'k3s') ? k3sPorts(view) : []),
   ];
 }

@@ -15,15 +15,7 @@ import {
   volumeFolder,
 } from '../../integrations/nfs/server.ts';
 import { isHere } from '../../model/drains.ts';
-import {
-  copyRole,
-  hadGluster,
-  isIpv4,
-  isOfStorage,
-  serverRole,
-  service,
-  usesReplicas,
-} from '../../model/home.ts';
+import { copyRole, isIpv4, isOfStorage, serverRole, service, usesReplicas } from '../../model/home.ts';
 import {
   capacityGib,
   isSamePlace,
@@ -114,8 +106,7 @@ export class CopyRole implements RoleGroup {
   }
 
   async pass(host: Host, first: ClusterView): Promise<readonly ServiceReport[]> {
-    if (isOnLoopback(first) || hadGluster(first) || (!usesReplicas(first) && first.storage.version === 0))
-      return [];
+    if (isOnLoopback(first) || (!usesReplicas(first) && first.storage.version === 0)) return [];
     await host.ensureFolder(runFolder, { mode: 0o700 });
     for (const failure of this.#failures.values()) failure.isDue = failure.attempts.tryNow(first.wallMs);
     let view = first;

@@ -7,9 +7,7 @@ import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
 import { bytesText } from '../../model/counted.ts';
 import { shortfallOf } from '../../model/file-plan.ts';
 import {
-  glusterText,
   type HomeSettings,
-  hadGluster,
   isPath,
   isShared,
   noStorage,
@@ -180,7 +178,6 @@ async function refusalOf(
     isDryRun,
   }: Pick<Parts, 'counterparts'> & { storage: string; able: number; isDryRun: boolean },
 ): Promise<string> {
-  if (hadGluster(view)) return glusterText;
   if (isPath(storage)) return await sharingProblem(host, view, counterparts, { path: storage, isDryRun });
   if (storage !== 'replicated' || able > 0) return '';
   const why = (await softwareObstacle(host)) || (await systemDiskObstacle(host));

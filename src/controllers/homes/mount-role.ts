@@ -2,15 +2,7 @@
 import { presentMount, type Space, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { volumeFolder } from '../../integrations/nfs/server.ts';
-import {
-  glusterText,
-  type HomeSettings,
-  hadGluster,
-  service,
-  settingsIn,
-  sharedFolder,
-  storageInUse,
-} from '../../model/home.ts';
+import { type HomeSettings, service, settingsIn, sharedFolder, storageInUse } from '../../model/home.ts';
 import { isServed, isServedHere } from '../../model/placement.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
@@ -83,13 +75,6 @@ export class MountRole implements RoleGroup {
     const isLocal = storage === 'none';
     const settingsVersion = view.settings[service]?.version ?? 0;
     if (isLocal && isOnLoopback(view)) return { state: 'released', settingsVersion };
-    if (hadGluster(view))
-      return {
-        state: (await presentMount(host)) ? 'ready' : 'failing',
-        reason: 'old-storage',
-        detail: glusterText,
-        settingsVersion,
-      };
     await stopEarlierMove(host, view);
     if (move && move.stage !== 'copying')
       return await this.#beforeSwitch(host, view, wanted, move.stage === 'draining');

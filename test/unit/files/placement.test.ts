@@ -268,9 +268,3 @@ test('the server goes on alone before the only voter may stop, and for no other 
     [true, false, false],
   );
 });
-
-test('no volume is created beside one of GlusterFS', () => {
-  const lab = new Lab({ a: {} });
-  lab.more = { assignments: [{ service: 'home', role: 'storage', node: 'a', token: 1 }] };
-  assert.equal(lab.settle(), '');
-});
