@@ -65,6 +65,7 @@ import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
 import { outOfMemoryGroup } from './worker/job-cgroups.ts';
+import { LostEndings } from './worker/lost-endings.ts';
 import { requeueAfterLostLocks } from './worker/lost-locks.ts';
 import { registeredNode } from './worker/registration.ts';
 import { StuckSteps } from './worker/stuck-steps.ts';
@@ -280,6 +281,11 @@ function workerGroup(parts: Parts): RoleGroup {
     problem: 'cannot requeue the jobs that have lost their locks',
     run: (host, view) => requeueAfterLostLocks(host, view.self.name),
   };
+  const lostEndings = new LostEndings();
+  const requeueEnded: MaintenanceStep = {
+    problem: 'cannot requeue the jobs whose end SLURM has missed',
+    run: (host, view) => lostEndings.requeue(host, view.self.name, performance.now()),
+  };
   const keepDrain: MaintenanceStep = {
     problem: 'cannot resume the node in SLURM',
     warns: true,
@@ -297,7 +303,12 @@ function workerGroup(parts: Parts): RoleGroup {
       const idle = drains && (await cannotHaveJobs(host, view, report)) && { conditions: ['idle'] as const };
       return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
     }
-    const ready = await maintain([endStuck, requeueVictims, keepDrain], host, view, withKey(view, report));
+    const ready = await maintain(
+      [endStuck, requeueVictims, requeueEnded, keepDrain],
+      host,
+      view,
+      withKey(view, report),
+    );
     // Until slurmctld has drained the node, an empty list of jobs says nothing.
     if (drains && foreignDrain.holds())
       return [await maintain([listJobs], host, view, { ...ready, state: 'draining', reason: '' })];
@@ -446,7 +457,7 @@ function withKey({ secretId }: ClusterView, report: ServiceReport): ServiceRepor
 function withConfinement(view: ClusterView, report: ServiceReport): ServiceReport {
   if (report.state !== 'ready' || report.detail !== '' || confines(view)) return report;
   const detail =
-    'jobs can use more memory than they requested: this machine does not use systemd with cgroup v2';
+    'jobs can use more memory than they requested: this machine lacks the controllers of cgroup v2';
   return { ...report, detail };
 }
 

@@ -22,7 +22,8 @@ export async function requeueAfterLostLocks(host: Host, node: string): Promise<v
   const { stdout } = await host.run('journalctl', search, { timeoutMs: commandTimeoutMs });
   const losses = [...stdout.matchAll(/^(\d+)\.\d+ /gm)].map(([, atS]) => Number(atS));
   if (losses.length === 0) return;
-  const { records } = await jobRecords(host, ['%A', '%S', '%e'], ['--nodelist', node, '--states', 'failed']);
+  // For one task of an array, %A is also the ID of the whole array.
+  const { records } = await jobRecords(host, ['%i', '%S', '%e'], ['--nodelist', node, '--states', 'failed']);
   // The kernel reports the loss when it has tried all locks, and the job may have failed by then.
   for (const [id = '', startS, endS] of records)
     if (losses.some(atS => Number(startS) < atS && Number(endS) >= atS - 10))
