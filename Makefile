@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: serve demo demo-stop test test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
+.PHONY: serve demo demo-stop test test-unit test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -12,7 +12,8 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 serve: node_modules/.installed
 	@$(NODE) deploy/release/serve.ts
 
-# Start a three-machine cluster on this computer. KEEP=1 leaves it running; DEMO_INSTALL=0 refuses to install packages.
+# Install the package on three simulated machines, run jobs, and cut the leader's power.
+# KEEP=1 leaves it running; DEMO_INSTALL=0 refuses to install packages.
 demo: node_modules/.installed
 	@$(NODE) test/harness/demo/demo.ts
 
@@ -20,10 +21,14 @@ demo: node_modules/.installed
 demo-stop: node_modules/.installed
 	@$(NODE) test/harness/demo/demo.ts --stop
 
-# Run the static checks, the unit tests, the simulator with a few seeds, and one real cluster with a SLURM job. Takes about ten
-# minutes. As root, first installs missing packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
+# Run the static checks, the unit tests, the simulator with one seed, and the demo. Takes about five minutes. As root, first installs missing
+# packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
 test: node_modules/.installed
 	@$(NODE) test/run.ts
+
+# Run the unit tests alone. ONLY=election,cli runs these folders of test/unit, which takes seconds.
+test-unit: node_modules/.installed
+	@$(NODE) test/run.ts --suite unit --only "$$ONLY"
 
 # Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one. Takes about 50 minutes. Needs root and Go.
 # The first run also compiles tailscaled, a kernel and k3s, which takes about an hour. A journey that cannot run counts as failed.
@@ -31,9 +36,9 @@ test-e2e: node_modules/.installed
 	@$(NODE) test/run.ts --suite e2e --only "$$ONLY"
 
 # Break machines, networks and disks under the real programs, and run the simulator with all seeds. Takes hours; ONLY=slurm,home runs
-# these folders of test/faults. SUITE=trixie uses the programs of that Debian release. Needs root and Go.
+# these folders of test/faults. SLICE=HEAD runs the ten minutes of them that CI runs for that commit. Needs root and Go.
 test-faults: node_modules/.installed
-	@$(NODE) $(if $(SUITE),test/harness/lab/on-debian.ts $(SUITE),test/run.ts) --suite faults --only "$$ONLY"
+	@$(NODE) test/run.ts --suite faults --only "$$ONLY" --slice "$$SLICE"
 
 # Boot, install and upgrade the image in virtual machines, and run pods there. Takes hours without KVM; ONLY=disk runs that folder of
 # test/vm. Needs root and Go.

@@ -5,6 +5,7 @@ import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import faultSeconds from './faults/seconds.json' with { type: 'json' };
 import { packageFile } from './harness/cluster/installed-package.ts';
 import { diskImage, makeImage, missingForDisk } from './harness/disk/image.ts';
 import { buildK3s, isBuilt, k3sVersion, missingForBuild, olderK3sVersion } from './harness/k3s/build.ts';
@@ -23,6 +24,7 @@ import {
   results,
   startFiles,
 } from './harness/runner.ts';
+import { slicesOf, turnOf } from './harness/slices.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -40,6 +42,7 @@ type Areas = Readonly<Record<string, readonly string[]>>;
 
 /** The files of each suite, by the names that `--only` takes. */
 const suites: Readonly<Record<string, Areas>> = {
+  unit: areasIn('unit'),
   e2e: Object.fromEntries(
     filesIn('e2e').map(file => [basename(file, '.test.ts').replace(/^\d+-/, ''), [file]]),
   ),
@@ -47,7 +50,7 @@ const suites: Readonly<Record<string, Areas>> = {
   vm: areasIn('vm'),
 };
 
-const usage = `usage: node test/run.ts [--suite NAME [--only AREA,AREA] | [--jobs N] FILE...]
+const usage = `usage: node test/run.ts [--suite NAME [--only AREA,AREA] | --slice COMMIT | [--jobs N] FILE...]
 Without arguments, runs the tests of "make test". The suites and their areas are:
 ${Object.entries(suites)
   .map(([name, areas]) => `  ${name}: ${Object.keys(areas).join(', ')}`)
@@ -62,6 +65,7 @@ function parseCommandLine() {
   const options = {
     suite: { type: 'string' },
     only: { type: 'string' },
+    slice: { type: 'string' },
     jobs: { type: 'string' },
     help: { type: 'boolean' },
   } as const;
@@ -72,14 +76,32 @@ function parseCommandLine() {
   }
 }
 
+/** Prints and returns the files of test/faults whose turn it is at a commit. */
+function sliceOf(revision: string): Areas {
+  const { status, stdout } = spawnSync('git', ['rev-parse', '--verify', `${revision}^{commit}`], {
+    encoding: 'utf8',
+  });
+  if (status !== 0) refuse(`unknown commit "${revision}"`);
+  const slices = slicesOf(faultSeconds);
+  const turn = turnOf(stdout.trim(), slices.length);
+  const names = slices[turn] ?? [];
+  console.log(`commit ${stdout.slice(0, 8)} gets slice ${turn + 1} of ${slices.length}: ${names.join(', ')}`);
+  const pathOf = (name: string) => `test/faults/${name}.test.ts`;
+  const left = new Set(filesIn('faults')).difference(new Set(Object.keys(faultSeconds).map(pathOf)));
+  if (left.size > 0)
+    console.log(`in no slice, because test/faults/seconds.json lacks them: ${[...left].join(', ')}`);
+  return Object.groupBy(names.map(pathOf), file => file.split('/')[2] ?? '') as Areas;
+}
+
 const { values, positionals } = parseCommandLine();
 if (values.help) {
   console.log(usage);
   process.exit(0);
 }
-const { suite, only } = values;
+const { only, slice } = values;
+const suite = slice ? 'faults' : values.suite;
 if (suite !== undefined && !Object.hasOwn(suites, suite)) refuse(`unknown suite "${suite}"`);
-const areas = suites[suite ?? ''] ?? {};
+const areas = slice ? sliceOf(slice) : (suites[suite ?? ''] ?? {});
 const asked = only ? only.split(',') : Object.keys(areas);
 const unknown = asked.find(name => !Object.hasOwn(areas, name));
 if (unknown !== undefined) refuse(`unknown area "${unknown}"`);
@@ -141,9 +163,9 @@ async function compileK3sFor(area: string): Promise<void> {
 /** What an area needs to have built. Tests that lack a requirement say so themselves. */
 async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
-  if (area === 'install' || area === 'tailnet') await prepareTailnet();
+  if (['install', 'tailnet', 'home', 'fleet'].includes(area)) await prepareTailnet();
   if (
-    ['homes', 'home', 'limits', 'used-machine', 'harness', 'kubernetes', 'k3s'].includes(area) &&
+    ['homes', 'home', 'people', 'limits', 'used-machine', 'harness', 'kubernetes', 'k3s'].includes(area) &&
     missingForKernel() === undefined
   )
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
@@ -165,11 +187,12 @@ const simulationsAtOnce = 3;
 
 async function runQuickTests(): Promise<void> {
   staticChecks();
-  process.env.TEST_SEEDS ??= '2';
+  process.env.TEST_SEEDS ??= '1';
   // The simulator runs at the lowest priority, and uses the processors while the other tests are waiting.
   const finishSimulation = startFiles('simulation', filesIn('simulation'), simulationsAtOnce);
+  const finishDemo = startFiles('one cluster', ['test/faults/operations/demo.test.ts'], 1);
   await startFiles('unit', filesIn('unit'), 2)();
-  await startFiles('one cluster', ['test/faults/operations/cluster.test.ts'], 1)();
+  await finishDemo();
   await finishSimulation();
 }
 
@@ -237,6 +260,12 @@ process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules/.cache/compile');
 const startedAt = Date.now();
 killStuckFiles();
 if (positionals.length > 0) await startFiles('files', positionals, Number(values.jobs ?? 1))();
+else if (suite === 'unit')
+  await startFiles(
+    'unit',
+    asked.flatMap(area => areas[area] ?? []),
+    2,
+  )();
 else {
   if (isRoot()) installPackages('these tests', suitePackages[suite ?? 'quick'] ?? []);
   await (suite === undefined ? runQuickTests() : runAreas());

@@ -32,6 +32,7 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'notify',
+    needsNoSystemd: true,
     create: async context =>
       (await import('../controllers/notifications/notifications.ts')).notificationsController(context),
   },
@@ -41,10 +42,12 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'sites',
+    needsNoSystemd: true,
     create: async context => (await import('../controllers/sites/sites.ts')).sitesController(context),
   },
   {
     name: 'tailnet',
+    needsNoSystemd: true,
     create: async context => (await import('../controllers/tailnet/tailnet.ts')).tailnetController(context),
   },
   {

@@ -7,6 +7,7 @@ import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
 import { untraceable } from './untraceable.ts';
 
+/** Everything else in this file needs systemd. An agent without it leaves its machine alone (`enabledControllers`). */
 export async function hasSystemd(host: Host): Promise<boolean> {
   return (await textOf(host, '/proc/1/comm'))?.trim() === 'systemd';
 }
@@ -20,7 +21,6 @@ export async function isActive(host: Host, unit: string): Promise<boolean> {
 
 /** Whether a unit is running. Unlike {@link isActive}, this includes a oneshot service. */
 export async function isBusy(host: Host, unit: string): Promise<boolean> {
-  if (!(await hasSystemd(host))) return false;
   return /^(de)?activ/.test(await systemctl(host, 'show', '--value', '--property=ActiveState', unit));
 }
 
@@ -95,7 +95,6 @@ export async function runAsUser(
   command: readonly string[],
   options: RunOptions,
 ): Promise<Outcome> {
-  if (!(await hasSystemd(host))) return host.run('setpriv', [...untraceable, ...command], options);
   const scope = { type: 'scope', properties: ['Slice=user.slice'] } as const;
   return runInUnit(
     host,
@@ -133,10 +132,6 @@ export async function outcomeUnconfined(
 ): Promise<{ readonly hasFailed: boolean; readonly output: string }> {
   const limited = ['--verbose', '--kill-after=2', String(timeoutS), ...command];
   const options = { timeoutMs: (timeoutS + 5) * 1000 };
-  if (!(await hasSystemd(host))) {
-    const { exitCode, stdout, stderr } = await host.run('timeout', limited, options);
-    return { hasFailed: exitCode !== 0, output: `${stdout}${stderr}` };
-  }
   const output = `/run/${name}.out`;
   await host.writeFile(output, '', { mode: 0o600, isVolatile: true });
   const properties = [`StandardOutput=append:${output}`, 'LogLevelMax=err', ...more];
@@ -181,7 +176,6 @@ export async function setKernelParameter(host: Host, file: string, value: string
 
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */
 export async function isRestarting(host: Host, unit: string): Promise<boolean> {
-  if (!(await hasSystemd(host))) return false;
   const args = ['list-jobs', '--no-legend', '--full', unit];
   const { stdout } = await host.run('systemctl', args, { timeoutMs: commandTimeoutMs });
   // The columns are JOB, UNIT, TYPE and STATE.

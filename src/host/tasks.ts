@@ -8,7 +8,7 @@ import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
 import { SerialQueue } from './serial.ts';
-import { hasSystemd, isBusy, startTask, systemctl } from './systemd.ts';
+import { isBusy, startTask, systemctl } from './systemd.ts';
 import { waitUntil } from './wait-until.ts';
 
 /** Only root can enter this folder. It has the password of the backups while a task needs it. */
@@ -130,10 +130,6 @@ export class Task<Kind extends TaskKind> {
     await write(taskFiles.status, { state: 'running', text: 'starting' });
     const command = [...program, 'task', this.#kind, folder] as const;
     const limitS = options.runtimeMaxS ?? runtimeMaxS;
-    if (!(await hasSystemd(host))) {
-      await host.run(command[0], command.slice(1), { timeoutMs: limitS * 1000 });
-      return;
-    }
     const properties = [
       'PrivateMounts=yes',
       ...(brief.includes(this.#kind) ? [] : ['Nice=10', 'CPUWeight=20', 'IOWeight=20']),
@@ -150,6 +146,6 @@ export class Task<Kind extends TaskKind> {
 /** Ends all tasks, and deletes their files. @throws ServiceError */
 export async function endTasks(host: Host): Promise<void> {
   if (!(await host.sizeOf(tasksFolder))) return;
-  if (await hasSystemd(host)) await systemctl(host, 'stop', 'clusteros-task-*');
+  await systemctl(host, 'stop', 'clusteros-task-*');
   await host.run('rm', ['-rf', '--one-file-system', tasksFolder], { timeoutMs: commandTimeoutMs });
 }

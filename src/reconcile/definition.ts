@@ -14,6 +14,8 @@ export interface Definition {
   readonly name: string;
   /** Absent if the controller always runs. */
   readonly software?: Software;
+  /** Set if the controller's roles also run on a machine without systemd, because they start no program. */
+  readonly needsNoSystemd?: true;
   /** Maps each flag to its description. A flag is set with `integrations.NAME.FLAG` in node.yaml, and is false by default. */
   readonly flags?: Readonly<Record<string, string>>;
   /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for the folder in log messages. */

@@ -85,7 +85,7 @@ export async function stream([program, ...args]: Command, options: StreamOptions
 export const presentMounts = () => mountsFrom(readFileSync(mountsFile, 'utf8'));
 const isMounted = (folder: string) => presentMounts().some(each => each.folder === folder);
 
-/** Whether this task has a mount namespace of its own. Without systemd, it has that of the agent. */
+/** Whether this task has a mount namespace of its own. One that was started by hand has not. */
 export const hasOwnMounts = () =>
   readlinkSync('/proc/self/ns/mnt') !== readlinkSync(`/proc/${process.ppid}/ns/mnt`);
 

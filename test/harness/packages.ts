@@ -5,16 +5,14 @@ import { kernelPackages } from './kernel/build.ts';
 import { clusterPackages } from './lab/requirements.ts';
 
 const diskTools = ['dosfstools', 'e2fsprogs', 'fdisk', 'gdisk', 'mtools', 'openssh-client', 'rsync'];
-const debianBuilder = ['binutils', 'btrfs-progs', 'mmdebstrap'];
 const compiler = ['gcc', 'libc6-dev'];
 const k3sCompiler = [...compiler, 'busybox-static', 'libseccomp-dev', 'libsqlite3-dev', 'zstd'];
-const virtualMachines = [...debianBuilder, ...diskTools, 'qemu-system-x86', 'qemu-utils', 'socat'];
+const virtualMachines = [...clusterPackages, ...diskTools, 'qemu-system-x86', 'qemu-utils', 'socat'];
 
 const pythonClient = ['protobuf-compiler', 'protobuf-compiler-grpc', 'python3-grpcio', 'python3-protobuf'];
 
 const journeys = [
   ...clusterPackages,
-  ...debianBuilder,
   ...diskTools,
   ...k3sCompiler,
   ...kernelPackages,

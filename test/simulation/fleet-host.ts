@@ -25,7 +25,6 @@ export class FleetHost extends MemoryHost {
   constructor(happenings: Happenings) {
     super();
     this.#happenings = happenings;
-    this.put('/proc/1/comm', 'systemd\n');
     this.put('/etc/os-release', 'ID=debian\nVERSION_ID="13"\n');
     const each = (names: Iterable<string>, line: (name: string) => string) => ({
       stdout: [...names].map(name => `${line(name)}\n`).join(''),

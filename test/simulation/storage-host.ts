@@ -36,7 +36,6 @@ export class StorageHost extends MemoryHost {
   constructor(happenings: Happenings) {
     super();
     this.#happenings = happenings;
-    this.put('/proc/1/comm', 'systemd\n');
     this.put('/proc/filesystems', 'nfsd xfs');
     this.put('/proc/self/mounts', 'server:/ /cluster nfs4 rw 0 0');
     this.put(homeMountUnit, confMark);

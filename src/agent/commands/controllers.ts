@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { remotePort } from '../../api/limits.ts';
 import { realHost } from '../../host/host.ts';
+import { hasSystemd } from '../../host/systemd.ts';
 import { ClockCheck } from '../../reconcile/clock-check.ts';
 import type { Controller } from '../../reconcile/controller.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
@@ -74,6 +75,15 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
   };
 }
 
+/** What remains of a controller without root or without systemd: as the leader, it still decides for the other members. */
+const withoutMachine = ({ facts: _facts, resume: _resume, ...controller }: Controller): Controller => ({
+  ...controller,
+  roleGroups: [],
+  requests: {},
+  capabilities: async () => [],
+  withdraw: async () => '',
+});
+
 /** Returns the controllers that are not disabled. @throws StartError if a required integration is not installed */
 export async function enabledControllers(
   config: Config,
@@ -87,7 +97,8 @@ export async function enabledControllers(
     wallMs: parts.wallMs,
     monotonicMs: () => performance.now(),
   });
-  for (const { name, software, create } of definitions) {
+  const canManage = process.geteuid?.() === 0 && (await hasSystemd(realHost()));
+  for (const { name, software, needsNoSystemd, create } of definitions) {
     const setting = `integrations.${name}.enabled` as const;
     if (config.values[setting] === false) continue;
     const controller = await create(contextOf(name, config, parts, clock));
@@ -97,8 +108,10 @@ export async function enabledControllers(
         throw usageError(
           `${setting} is true, but ${software.notInstalled}. Alternatively, change the setting to auto`,
         );
+      if (!canManage)
+        throw usageError(`${setting} is true, but that needs root and systemd: change the setting to auto`);
     }
-    controllers.push(controller);
+    controllers.push(canManage || needsNoSystemd ? controller : withoutMachine(controller));
   }
   return controllers;
 }

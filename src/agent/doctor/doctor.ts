@@ -2,12 +2,13 @@
 // without a running agent.
 
 import { AdminError } from '../../api/admin-client.ts';
+import { hasSystemd } from '../../host/systemd.ts';
 import { addressOf } from '../address.ts';
 import { examine, type HealthSource } from '../health/checks.ts';
 import { peerPort } from '../limits.ts';
 import { definitions } from '../registry.ts';
 import { agentFinding, leaderFinding, peersFinding, portFinding, serviceFindings } from './cluster-checks.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, note } from './finding.ts';
 import {
   clockFinding,
   dnsFinding,
@@ -40,6 +41,12 @@ async function* walk(machine: MachineInputs, agent: HealthSource): AsyncGenerato
     const examination = await examine(agent);
     yield peersFinding(status, examination.members);
     yield leaderFinding(examination);
+    if (!(await hasSystemd(machine.host)))
+      yield note(
+        'systemd',
+        'this machine does not run systemd, so it is a member without users, firewall, SLURM or Kubernetes',
+        'boot it with systemd',
+      );
     for (const definition of definitions) yield* serviceFindings(machine.host, definition, examination);
   } catch (error) {
     if (!(error instanceof AdminError)) throw error;

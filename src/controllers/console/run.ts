@@ -4,7 +4,7 @@ import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
-import { hasSystemd, isBusy, startTask } from '../../host/systemd.ts';
+import { isBusy, startTask } from '../../host/systemd.ts';
 import type { AnswerTo } from '../../model/requests.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -41,7 +41,6 @@ export async function runOnce(
   if (!run) throw new Error('the leader has not committed this command for this member');
   if (Math.abs(view.wallMs - run.atMs) > startWithinMs)
     throw new Error("the request is too old, or this member's clock is wrong");
-  if (!(await hasSystemd(host))) throw new Error('commands need systemd');
   await host.ensureFolder(folder, { mode: 0o700 });
   await host.writeFile(`${folder}/command`, `${run.script}\n`, { mode: 0o600 });
   await host.writeFile(`${folder}/wrapper`, wrapper(run.timeoutS), { mode: 0o600 });

@@ -1,7 +1,7 @@
 // Stops ordinary users from binding the cluster's ports, with systemd's SocketBindDeny= (systemd.resource-control(5)). The setting is made
 // with `set-property`, because systemd does not apply a drop-in to a control group that already exists.
 import type { Host } from '../../host/host.ts';
-import { hasSystemd, systemctl } from '../../host/systemd.ts';
+import { systemctl } from '../../host/systemd.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { workerPort } from '../../integrations/slurm/names.ts';
 
@@ -22,7 +22,6 @@ const reservedAfter = new WeakMap<Host, { readonly reload: string; readonly inpu
 
 /** Denies `ports` in every unit that does not deny them yet. The settings last until the next boot. @throws ServiceError */
 export async function reservePorts(host: Host, ports: readonly Port[]): Promise<void> {
-  if (!(await hasSystemd(host))) return;
   // Each reload recreates the folders of the generators in /run/systemd (systemd.generator(7)). Without one, only a transient unit can be new.
   const transient = (await host.listFolder('/run/systemd/transient')).filter(name => name.includes('slurm'));
   const inputs = JSON.stringify([await host.versionOf('/run/systemd'), transient, ports]);
@@ -46,7 +45,6 @@ export async function releasePorts(host: Host): Promise<void> {
 }
 
 async function unitsOn(host: Host): Promise<readonly { unit: string; denied: readonly number[] }[]> {
-  if (!(await hasSystemd(host))) return [];
   const text = await systemctl(host, 'show', '--property=Id,LoadState,SocketBindDeny', ...userUnits);
   return text
     .split('\n\n')

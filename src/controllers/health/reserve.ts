@@ -2,12 +2,11 @@
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { hasSystemd, runUnconfined } from '../../host/systemd.ts';
+import { runUnconfined } from '../../host/systemd.ts';
 import { folders } from '../../integrations/slurm/names.ts';
 
 /** Sets the mount option resgid (ext4(5)), unless the lab has. It lasts until the next boot, so nothing on the disk changes. Without `isMember`, undoes that. */
 export async function shareRootReserve(host: Host, isMember: boolean): Promise<void> {
-  if (!(await hasSystemd(host))) return;
   const args = [
     '--noheadings',
     '--raw',

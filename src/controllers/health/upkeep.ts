@@ -4,7 +4,7 @@ import { confMark, isGenerated, keepFiles, textOf } from '../../host/file-text.t
 import type { Host } from '../../host/host.ts';
 import { hostsFile, keepHostNames, writeHosts } from '../../host/host-names.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { hasSystemd, isActive, runInUnit, runUnconfined, systemctl } from '../../host/systemd.ts';
+import { isActive, runInUnit, runUnconfined, systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { service } from '../../model/checks.ts';
@@ -73,7 +73,6 @@ async function openAmdCards(host: Host, { wallMs }: ClusterView): Promise<void> 
 export async function endUpkeep(host: Host): Promise<void> {
   await writeHosts(host, []);
   await host.removeFile(amdRules);
-  if (!(await hasSystemd(host))) return;
   await keepSandboxes(host, false);
   await shareRootReserve(host, false);
   if (await isActive(host, inhibitorUnit)) await systemctl(host, 'stop', inhibitorUnit);
@@ -109,7 +108,7 @@ RemoveIPC=no
 `;
 
 async function keepSemaphores(host: Host): Promise<void> {
-  if (!(await hasSystemd(host)) || (await textOf(host, logindConf)) === logindText) return;
+  if ((await textOf(host, logindConf)) === logindText) return;
   await host.ensureFolder(dirname(logindConf), { mode: 0o755 });
   await host.writeFile(logindConf, logindText, { mode: 0o644 });
   await reloadLogind(host).catch(async error => {
@@ -130,8 +129,7 @@ const inhibitorUnit = 'clusteros-awake.service';
 /** Holds an inhibitor lock (systemd-inhibit(1)) until the member is drained for maintenance. The lock outlives the agent, as jobs do. */
 async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void> {
   // Only logind suspends a machine automatically, and it needs D-Bus.
-  if (!(await hasSystemd(host)) || !(await host.listFolder('/run/dbus')).includes('system_bus_socket'))
-    return;
+  if (!(await host.listFolder('/run/dbus')).includes('system_bus_socket')) return;
   const own = nodes.find(({ id }) => id === self.id);
   // A laptop must sleep when its lid is closed.
   const isFree =

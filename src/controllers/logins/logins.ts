@@ -5,7 +5,6 @@ import { textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { releaseScratch, scratchOf } from '../../host/scratch.ts';
-import { hasSystemd } from '../../host/systemd.ts';
 import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
@@ -64,7 +63,6 @@ export function loginsController({
     },
   };
   const cleanUp = async (host: Host) => {
-    if (!(await hasSystemd(host))) return '';
     await keepProfile(host, false);
     await removeLimits(host);
     return await releaseScratch(host);
@@ -72,7 +70,7 @@ export function loginsController({
   return {
     name: service,
 
-    capabilities: async host => ((await hasSystemd(host)) ? ['logins'] : []),
+    capabilities: async () => ['logins'],
     decide: decideDrains,
     withdraw: cleanUp,
     async resume() {

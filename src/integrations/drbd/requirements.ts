@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { failureUnconfined, hasSystemd, runUnconfined } from '../../host/systemd.ts';
+import { failureUnconfined, runUnconfined } from '../../host/systemd.ts';
 import { copiesFolder, storagePackages } from '../../model/home.ts';
 import { hasOwnExports } from '../nfs/server.ts';
 
@@ -23,8 +23,7 @@ export async function loadModules(host: Host): Promise<void> {
 
 /** Says what no package of ours can change; empty if there is nothing. Needs root. */
 export async function machineObstacle(host: Host): Promise<string> {
-  if (!(await hasSystemd(host)) || (await textOf(host, '/run/systemd/container')) !== undefined)
-    return 'has no kernel of its own';
+  if ((await textOf(host, '/run/systemd/container')) !== undefined) return 'has no kernel of its own';
   if (await hasOwnExports(host)) return 'has an NFS server of its own';
   const hasResources = (await host.listFolder('/etc/drbd.d')).some(name => name.endsWith('.res'));
   if (hasResources || /^version: (?!8\.4\.)/.test(await textOrEmpty(host, '/proc/drbd')))

@@ -2,7 +2,7 @@
 import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { hasSystemd, systemctl } from '../../host/systemd.ts';
+import { systemctl } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { table } from './ruleset.ts';
 import { storageInputChain } from './storage-rules.ts';
@@ -71,7 +71,6 @@ export class Table {
 
   /** Saves `script` for the next boot. */
   async save(host: Host, script: string): Promise<void> {
-    if (!(await hasSystemd(host))) return;
     if ((await textOf(host, rulesFile)) !== script) await host.writeFile(rulesFile, script, { mode: 0o600 });
     if (this.#isEnabled) return;
     const link = `/etc/systemd/system/sysinit.target.wants/${unit}`;

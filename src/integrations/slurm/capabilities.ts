@@ -4,7 +4,6 @@ import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
-import { hasSystemd } from '../../host/systemd.ts';
 import type { Capability, Facts } from '../../model/facts.ts';
 
 /** A role needs its daemon and munge. Accounting needs slurmdbd and MariaDB. */
@@ -24,10 +23,10 @@ export async function slurmFacts(host: Host): Promise<Facts> {
   return uid ? { slurmUid: Number(uid) } : {};
 }
 
-/** slurmd 22.05 needs systemd and cgroup v2 to limit jobs, and does not start if any of these cgroup controllers is missing. */
+/** slurmd needs cgroup v2 to limit jobs, and does not start if any of these cgroup controllers is missing. */
 async function canConfine(host: Host): Promise<boolean> {
   const controllers = (await textOrEmpty(host, '/sys/fs/cgroup/cgroup.controllers')).trim().split(' ');
-  return (await hasSystemd(host)) && ['cpuset', 'cpu', 'memory'].every(each => controllers.includes(each));
+  return ['cpuset', 'cpu', 'memory'].every(each => controllers.includes(each));
 }
 
 /** The installed SLURM version, such as `22.05.8`. */

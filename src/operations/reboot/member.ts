@@ -2,7 +2,7 @@
 
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { hasSystemd, systemctl } from '../../host/systemd.ts';
+import { systemctl } from '../../host/systemd.ts';
 import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
 import { rebootsIn, stepOf } from '../../model/operations.ts';
 import { homeDisruptions, isServed, isStandbyExcused } from '../../model/placement.ts';
@@ -81,11 +81,11 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
           (Math.abs(view.wallMs - due.atMs) < storageWaitMs ? storageObstacle(view) : '');
         if (obstacle !== '')
           return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
-        if (isExempt(view) || !(await hasSystemd(host)))
+        if (isExempt(view))
           throw new ServiceError(
             'cannot-reboot',
             true,
-            `the agent on ${view.self.name} does not run under systemd`,
+            `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`,
           );
         await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
         await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });

@@ -1,7 +1,6 @@
 // The upgrade controller: reports pending updates, and takes this member's turn in an upgrade. The leader's part is in rollout.ts.
 
 import type { Host } from '../../host/host.ts';
-import { hasSystemd } from '../../host/systemd.ts';
 import { settingsError } from '../../model/schema.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { service, upgradeSettingsIn, upgradeSettingsShape } from '../../model/upgrade.ts';
@@ -13,12 +12,12 @@ import { MemberSteps } from './member.ts';
 import { guardFiles, survey, updatesGroup } from './survey.ts';
 
 const isManaged = async (host: Host, view: ClusterView) =>
-  !isOnLoopback(view) && (await hasSystemd(host)) && (await host.which('apt-get')) !== undefined;
+  !isOnLoopback(view) && (await host.which('apt-get')) !== undefined;
 
 export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | 'wallMs' | 'view'>) {
   const steps = new MemberSteps(context);
   const cleanUp = async (host: Host) => {
-    if (await hasSystemd(host)) await steps.end(host);
+    await steps.end(host);
     for (const path of Object.keys(guardFiles)) await host.removeFile(path);
   };
   return {

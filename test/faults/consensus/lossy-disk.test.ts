@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { nodeAgent } from '../../harness/agents/agent-host.ts';
 import { LabCluster } from '../../harness/agents/lab-cluster.ts';
 import { Child } from '../../harness/lab/child.ts';
 import { environment } from '../../harness/lab/machine.ts';
@@ -142,7 +141,7 @@ test('an agent does not start if the files of its log have lost their content, a
   await trial.restart([host.name], environmentOf(true));
   await cluster.agentOn(host.name).crash();
   disks.get(host.name)?.losePower(bytesOnly);
-  const { exitCode, stderr } = await host.run([nodeAgent, 'start', '--config', host.paths.config]);
+  const { exitCode, stderr } = await host.run(['node-agent', 'start', '--config', host.paths.config]);
   assert.equal(exitCode, 1, stderr);
   assert.match(
     stderr,

@@ -7,7 +7,6 @@ import {
   clusterctlText,
   type MemberRow,
   membersOn,
-  nodeAgent,
   peerAddress,
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
@@ -132,7 +131,7 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
   const copy = `mkdir ${dataDir}/clone && cd ${dataDir} && cp -r format node.key epoch log log.begun members clone`;
   const moved = await original.run(['sh', '-c', copy], { timeoutMs: 10_000 });
   assert.equal(moved.exitCode, 0, moved.stderr);
-  const argv = [nodeAgent, 'start', '--config', original.paths.config, '--data-dir', `${dataDir}/clone`];
+  const argv = ['node-agent', 'start', '--config', original.paths.config, '--data-dir', `${dataDir}/clone`];
   const clone = await original.spawn([
     ...argv,
     '--bind',
@@ -156,7 +155,7 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
     timeoutMs: 10_000,
     what: 'the clone to report the duplicate identity',
   });
-  const again = await original.run([nodeAgent, 'start', '--config', original.paths.config], {
+  const again = await original.run(['node-agent', 'start', '--config', original.paths.config], {
     timeoutMs: 20_000,
   });
   assert.equal(again.exitCode, 4, again.stdout);

@@ -8,22 +8,21 @@ import {
   startAgents,
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
+import { missingForServices, startServiceLab } from '../../harness/agents/service-cluster.ts';
+import { sharedPath } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { Lab } from '../../harness/lab/lab.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { newReportState, writeNextVersion } from '../../harness/release/next-version.ts';
-import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const timeoutMs = 120_000;
 
-testUnless(missingForSlurm())('jobs keep running while each of two versions leads in turn', async t => {
-  const folder = await temporaryFolder(t);
-  writeNextVersion(folder, newReportState);
-  const lab = await Lab.start({ hosts: 3 });
+testUnless(missingForServices())('jobs keep running while each of two versions leads in turn', async t => {
+  const lab = await startServiceLab({ hosts: 3 });
   t.after(() => lab.stop());
+  const folder = sharedPath;
+  writeNextVersion(lab.sharedFolder, newReportState);
   const [a, , c] = lab.hosts as [Host, Host, Host];
   const [first, second, third] = (await startAgents(lab.hosts)) as [RunningAgent, RunningAgent, RunningAgent];
   await untilCluster(a, 120, 'members=3', 'healthy');

@@ -3,10 +3,8 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import {
   clusterctl,
-  clusterctlProgram,
   clusterctlText,
   membersOn,
-  nodeAgent,
   startAgent,
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
@@ -30,14 +28,14 @@ interface Status {
 /** Returns the status of the cluster. Ignores the exit code, which shows whether the cluster is healthy. */
 async function statusOf(on: Machine): Promise<Status> {
   const env = { CLUSTERCTL_ENDPOINT: `unix:${on.paths.socket}` };
-  const { stdout } = await on.run([clusterctlProgram, 'status', '-o', 'json'], { timeoutMs: 10_000, env });
+  const { stdout } = await on.run(['clusterctl', 'status', '-o', 'json'], { timeoutMs: 10_000, env });
   return JSON.parse(stdout) as Status;
 }
 const votersAimedFor = async (on: Machine) =>
   JSON.parse(await clusterctlText(on, ['cluster', 'voters', '-o', 'json'])).length;
 
 async function recover(on: Machine, ...flags: string[]) {
-  const argv = [nodeAgent, 'recover', '--from-this-node', '--config', on.paths.config, ...flags];
+  const argv = ['node-agent', 'recover', '--from-this-node', '--config', on.paths.config, ...flags];
   return await on.run(argv, { timeoutMs: 20_000 });
 }
 
@@ -116,7 +114,7 @@ test('a cluster can be recovered from one of its three nodes, and a node that re
 test('a removed member cannot join again with its old disk, and its agent reports why', async () => {
   const [first, , third] = cluster.hosts;
   assert.ok(first && third);
-  const alive = await first.run([clusterctlProgram, 'member', 'remove', 'node-b', '--yes'], {
+  const alive = await first.run(['clusterctl', 'member', 'remove', 'node-b', '--yes'], {
     timeoutMs: 10_000,
     env: { CLUSTERCTL_ENDPOINT: `unix:${first.paths.socket}` },
   });

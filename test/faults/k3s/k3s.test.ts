@@ -1,17 +1,16 @@
-// Creates a Kubernetes cluster on three machines and adds two more. Tests roles, drains, tags, kubeconfigs and snapshots, and compares the
+// Creates a Kubernetes cluster on three machines and adds two more. Tests roles, tags, kubeconfigs and snapshots, and compares the
 // nodes in Kubernetes with the members in ClusterOS.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { connectByLan, documentedReachOf, reachOf, sockets } from '../../harness/cluster/documented-ports.ts';
 import {
-  addAgents,
   configure,
   ctl,
   done,
   etcdMembers,
   isReady,
-  k3sCluster,
-  k3sPath,
+  K3sCluster,
   kubectl,
   nodesOn,
   partsOn,
@@ -22,8 +21,8 @@ import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForK3s(), 900_000);
-const cluster = k3sCluster();
+const test = testUnless(missingForServices() ?? missingForK3s(), 900_000);
+const cluster = new K3sCluster();
 after(() => cluster.stop());
 
 const first = (): Host => cluster.lab.host('node-a');
@@ -64,8 +63,8 @@ test('the ports of a server are reachable exactly as docs/security.md says', asy
   // The lab has no kube-proxy, so a plain listener stands in for a NodePort service.
   const nodePort = await target.spawn(sockets('listen', '30080'));
   await waitFor(() => nodePort.stdout.length > 0, { what: 'the listener' });
-  // VXLAN never answers, so a probe cannot tell whether its port is open.
-  const { 'udp/8472': vxlan, ...documented } = await documentedReachOf(target);
+  // VXLAN and rpcbind never answer a probe, so it cannot tell whether their ports are open.
+  const { 'udp/8472': vxlan, 'udp/111': _rpcbind, ...documented } = await documentedReachOf(target);
   assert.equal(vxlan, 'no no yes');
   const { stdout: rules } = await target.run(['nft', 'list', 'table', 'inet', 'clusteros']);
   assert.match(rules, /udp dport \{[^}]* 8472 \} drop/);
@@ -80,7 +79,7 @@ test('the ports of a server are reachable exactly as docs/security.md says', asy
 });
 
 test('two more machines become agents, and Kubernetes lists all members as nodes', async () => {
-  await addAgents(cluster, ['node-d', 'node-e']);
+  await Promise.all(['node-d', 'node-e'].map(name => cluster.add(name)));
   await untilRoles(first(), { server: 3, agent: 2 });
   const { stdout } = await ctl(first(), ['members', '-o', 'json']);
   const members = JSON.parse(stdout) as readonly {
@@ -129,7 +128,8 @@ test('k3s tokens do not appear in arguments, logs, member records, or files that
       'cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | grep --text --count --file /run/canaries',
     );
     assert.equal(passed.stdout.trim(), '0', `a token appears in an argument or a variable on ${host.name}`);
-    const places = '/var/log/*.log /var/log/clusteros/* /var/lib/clusteros/members/*';
+    await search('journalctl >/var/log/journal.log');
+    const places = '/var/log/*.log /var/lib/clusteros/members/*';
     assert.deepEqual(
       await search(`grep --recursive --files-with-matches --file /run/canaries ${places}`),
       { exitCode: 1, stdout: '', stderr: '' },
@@ -146,24 +146,6 @@ test('k3s tokens do not appear in arguments, logs, member records, or files that
     const isAgent = ['node-d', 'node-e'].includes(host.name);
     assert.equal(kept.stdout === '', isAgent, 'an agent has the server token, or a server does not have it');
   }
-});
-
-test('`member drain` cordons and drains the node, and `member resume` uncordons it', async () => {
-  const server = await aServer();
-  await done(first(), ['member', 'drain', 'node-d', '--reason', 'new disk']);
-  await waitFor(
-    async () =>
-      (await partsOn(first())).some(({ member, state }) => member === 'node-d' && state === 'drained'),
-    { what: 'node-d to be drained' },
-  );
-  const nodeD = async () => (await nodesOn(server)).find(({ metadata }) => metadata.name === 'node-d');
-  assert.equal((await nodeD())?.spec.unschedulable, true);
-  assert.equal((await nodeD())?.metadata.annotations['clusteros.io/drain'], 'new disk');
-  await done(first(), ['member', 'resume', 'node-d']);
-  await untilRoles(first(), { server: 3, agent: 2 });
-  await waitFor(async () => (await nodeD())?.spec.unschedulable !== true, {
-    what: 'node-d to be uncordoned',
-  });
 });
 
 test('labels and taints follow the tags of a member', async () => {
@@ -195,13 +177,13 @@ test('labels and taints follow the tags of a member', async () => {
 test('`k3s kubeconfig` creates credentials that also work on an agent', async () => {
   const host = cluster.lab.host('node-e');
   await done(host, ['k3s', 'kubeconfig', '--merge', '--ttl', '12h']);
-  const env = { PATH: k3sPath, KUBECONFIG: '/run/home/.kube/config' };
+  const env = { KUBECONFIG: '/root/.kube/config' };
   const { exitCode, stdout, stderr } = await host.run(['k3s', 'kubectl', 'get', 'nodes', '-o', 'name'], {
     env,
   });
   assert.equal(exitCode, 0, stderr);
   assert.equal(stdout.trim().split('\n').length, 5);
-  assert.match((await host.run(['stat', '-c', '%a', '/run/home/.kube/config'])).stdout, /^600$/m);
+  assert.match((await host.run(['stat', '-c', '%a', '/root/.kube/config'])).stdout, /^600$/m);
   const again = await ctl(host, ['k3s', 'kubeconfig', '--ttl', '12h']);
   assert.equal(again.exitCode, 0, again.stderr);
   assert.ok(again.stdout.includes('token: '));

@@ -2,13 +2,13 @@
 // rejected, and the current cluster must keep running.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import {
   ctl,
   done,
-  k3sCluster,
+  K3sCluster,
   kubectl,
   membersWith,
-  number,
   partsOn,
   untilRoles,
   untilWhole,
@@ -19,8 +19,8 @@ import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForK3s(), 1_200_000);
-const cluster = k3sCluster();
+const test = testUnless(missingForServices() ?? missingForK3s(), 1_200_000);
+const cluster = new K3sCluster();
 after(() => cluster.stop());
 
 const folder = '/var/lib/rancher/k3s/server/snapshots';
@@ -38,9 +38,7 @@ async function untilAllWell(): Promise<void> {
 const bringBack = () => shell(cluster.first, `mkdir -p ${folder} && cp ${elsewhere}/* ${folder}/`);
 
 test('three machines become three Kubernetes servers', async () => {
-  await cluster.start(3, async lab => {
-    await Promise.all(lab.hosts.map(number));
-  });
+  await cluster.start(3);
   await untilAllWell();
 });
 

@@ -2,15 +2,13 @@
 // docs/kubernetes.md.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { nodeAgent } from '../../harness/agents/agent-host.ts';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import {
   ctl,
   done,
-  k3sCluster,
-  k3sPath,
+  K3sCluster,
   kubectl,
   membersWith,
-  number,
   untilRoles,
   untilWhole,
 } from '../../harness/k3s/k3s-cluster.ts';
@@ -18,14 +16,12 @@ import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForK3s(), 1_200_000);
-const cluster = k3sCluster();
+const test = testUnless(missingForServices() ?? missingForK3s(), 1_200_000);
+const cluster = new K3sCluster();
 after(() => cluster.stop());
 
 test('the remaining machine recovers with its data, and the reinstalled machines join it', async () => {
-  await cluster.start(3, async lab => {
-    await Promise.all(lab.hosts.map(number));
-  });
+  await cluster.start(3);
   const [left, ...lost] = cluster.hosts;
   assert.ok(left);
   await untilRoles(left, { server: 3, agent: 0 });
@@ -33,8 +29,8 @@ test('the remaining machine recovers with its data, and the reinstalled machines
   for (const { name } of lost) await cluster.lab.powerOff(name);
 
   await cluster.agentOn(left.name).stop();
-  const recover = [nodeAgent, 'recover', '--from-this-node', '--config', left.paths.config, '--yes'];
-  const recovered = await left.run(recover, { timeoutMs: 60_000, env: { PATH: k3sPath } });
+  const recover = ['node-agent', 'recover', '--from-this-node', '--config', left.paths.config, '--yes'];
+  const recovered = await left.run(recover, { timeoutMs: 60_000 });
   assert.equal(recovered.exitCode, 0, recovered.stderr);
   await cluster.restart(left.name);
   await waitFor(async () => (await ctl(left, ['cluster', 'leader'])).exitCode === 0 || undefined, {
@@ -58,11 +54,7 @@ test('the remaining machine recovers with its data, and the reinstalled machines
   );
 
   for (const { name } of lost) {
-    await cluster.lab.powerOn(name);
-    const host = cluster.lab.host(name);
-    const wipe = 'rm -rf /var/lib/clusteros/* /etc/rancher/* /var/lib/rancher/* /var/log/clusteros';
-    await host.run(['bash', '-c', wipe]);
-    await number(host);
+    await cluster.reinstall(name);
     await cluster.add(name);
   }
   await untilRoles(left, { server: 3, agent: 0 });

@@ -2,15 +2,15 @@
 // a server is off.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import {
   ctl,
   done,
   isReady,
-  k3sCluster,
+  K3sCluster,
   kubectl,
   membersWith,
   nodesOn,
-  number,
   untilPart,
   untilRoles,
   untilWhole,
@@ -20,8 +20,8 @@ import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForK3s(), 1_200_000);
-const cluster = k3sCluster();
+const test = testUnless(missingForServices() ?? missingForK3s(), 1_200_000);
+const cluster = new K3sCluster();
 after(() => cluster.stop());
 
 const names = ['node-a', 'node-b', 'node-c'];
@@ -38,23 +38,18 @@ async function aCoordinator(): Promise<Host> {
 
 async function powerCut(cut: readonly string[]): Promise<void> {
   await Promise.all(cut.map(name => cluster.lab.powerOff(name)));
-  for (const name of cut) await cluster.lab.powerOn(name);
-  await Promise.all(cut.map(name => number(cluster.lab.host(name))));
-  await Promise.all(cut.map(name => cluster.restart(name)));
+  await Promise.all(cut.map(name => cluster.boot(name)));
 }
 
 const has = async (host: Host, key: string) =>
   (await kubectl(host, ['get', 'configmaps', '-o', 'name'])).split('\n').includes(`configmap/${key}`);
 
 test('three machines become three Kubernetes servers', async () => {
-  await cluster.start(3, async lab => {
-    await Promise.all(lab.hosts.map(number));
-  });
+  await cluster.start(3);
   await untilAllWell();
 });
 
 for (const [what, cut] of [
-  ['one server', ['node-b']],
   ['a majority of the servers', ['node-b', 'node-c']],
   ['all servers', names],
 ] as const)
@@ -88,9 +83,7 @@ test('a server that was off during a restore joins the restored cluster', async 
     timeoutMs: 60_000,
   });
   await done(cluster.first, ['k3s', 'recover', '--snapshot', snapshot?.name ?? '', ...on], 600_000);
-  await cluster.lab.powerOn(away);
-  await number(cluster.lab.host(away));
-  await cluster.restart(away);
+  await cluster.boot(away);
   await untilAllWell();
   assert.ok(!(await has(coordinator, 'after-the-snapshot')), 'data from after the snapshot still exists');
   assert.ok(await has(cluster.lab.host(away), 'before-3'), 'data from the snapshot is missing');

@@ -2,17 +2,16 @@
 // given a new address.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import {
-  addAgents,
   askEtcd,
   ctl,
   etcdMembers,
   isReady,
-  k3sCluster,
+  K3sCluster,
   kubectl,
   membersWith,
   nodesOn,
-  number,
   untilPart,
   untilRoles,
   untilWhole,
@@ -23,9 +22,9 @@ import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const missing = missingForK3s();
+const missing = missingForServices() ?? missingForK3s();
 const test = testUnless(missing, 1_200_000);
-const cluster = k3sCluster();
+const cluster = new K3sCluster();
 after(() => cluster.stop());
 
 const having = (role: string) => membersWith(role, cluster.first);
@@ -53,12 +52,8 @@ async function idOf(name: string): Promise<string> {
 /** Deletes all data of a host and starts its agent again. Resolves when the host has joined as a new member with the same name. */
 async function reinstall(name: string): Promise<void> {
   const before = await idOf(name);
-  await cluster.lab.powerOff(name);
-  await cluster.lab.powerOn(name);
-  const host = cluster.lab.host(name);
-  await run(host, 'rm -rf /var/lib/clusteros/* /etc/rancher/* /var/lib/rancher/* /var/log/clusteros');
-  await number(host);
-  await addAgents(cluster, [name]);
+  await cluster.reinstall(name);
+  await cluster.add(name);
   await waitFor(async () => !['', before].includes(await idOf(name)), {
     what: `a new member named ${name}`,
     timeoutMs: 60_000,
@@ -66,9 +61,7 @@ async function reinstall(name: string): Promise<void> {
 }
 
 test('four machines become three Kubernetes servers and an agent', async () => {
-  await cluster.start(4, async lab => {
-    await Promise.all(lab.hosts.map(number));
-  });
+  await cluster.start(4);
   await untilAllWell();
 });
 
@@ -100,10 +93,9 @@ test('an agent reports why k3s cannot start, and starts it once the problem is f
     'to report the missing interface',
   );
   assert.match(part.detail, /unable to find interface missing0/);
-  // Each start creates a new log file.
   const starts = new Set<string>();
   for (let looks = 0; looks < 40; looks++)
-    starts.add(await run(host, 'stat -c %i /var/log/clusteros/k3s-agent.log; sleep 0.5'));
+    starts.add(await run(host, 'systemctl show --property=InvocationID k3s-agent; sleep 0.5'));
   assert.ok(starts.size <= 4, `k3s was started ${starts.size} times in about 20 s`);
   await run(host, `test -e /var/lib/rancher/k3s/agent/client-kubelet.crt; rm ${site}`);
   await untilAllWell();

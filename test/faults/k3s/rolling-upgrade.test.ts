@@ -7,7 +7,7 @@ import { shell } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { waitForHealthy } from '../../harness/journey.ts';
 import { k3sVersion, olderK3sVersion } from '../../harness/k3s/build.ts';
-import { publishK3s } from '../../harness/k3s/package.ts';
+import { k3sLauncher, publishK3s } from '../../harness/k3s/package.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
@@ -33,6 +33,7 @@ test('three servers and an agent run the older release', async () => {
   await waitForHealthy(first);
   await shell(agent, 'systemctl start node-agent');
   await waitForHealthy(agent);
+  await shell(first, 'k3s kubectl create configmap before');
 });
 
 test('the servers are upgraded one at a time before the agent, and the API stays available', async t => {
@@ -63,4 +64,19 @@ test('the servers are upgraded one at a time before the agent, and the API stays
   assert.equal(times.toSorted().at(-1), times.at(-1));
   await untilOutput(lab.host('node-a'), 'k3s kubectl get nodes --no-headers', /( Ready .*v1\.35.*\n.*){4}/);
   assert.match(await shell(agent, 'clusterctl k3s snapshot list'), /before-upgrade/);
+});
+
+test('installing the old program and restoring the snapshot downgrades k3s', async () => {
+  const first = lab.host('node-a');
+  await shell(first, 'k3s kubectl create configmap after');
+  for (const host of lab.hosts)
+    host.writeFile('/usr/bin/k3s', k3sLauncher(`/opt/${olderK3sVersion}/lab`), { mode: 0o755 });
+  await done(first, ['clusterctl', 'k3s', 'recover', '--snapshot', 'before-upgrade', '--yes'], longMs);
+  await shell(agent, 'systemctl kill --signal=KILL k3s-agent');
+  await untilOutput(first, `k3s kubectl get nodes | grep ' Ready ' | grep -cF ${olderK3sVersion}`, /^4$/m);
+  await waitForHealthy(first);
+  assert.equal(
+    await shell(first, 'k3s kubectl get configmaps before after --ignore-not-found -o name'),
+    'configmap/before\n',
+  );
 });

@@ -1,22 +1,20 @@
-// The real SLURM and the real k3s divide the same machines. The containers are simulated, so image/shares.test.ts checks the enforcement.
+// The real SLURM and the real k3s divide the same machines. The containers are simulated, so vm/disk/shares.test.ts checks the enforcement.
 import assert from 'node:assert/strict';
 import { availableParallelism, totalmem } from 'node:os';
-import { dirname } from 'node:path';
 import { after } from 'node:test';
-import { clusterctlProgram } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { done, k3sPath, kubectl, untilRoles } from '../../harness/k3s/k3s-cluster.ts';
+import { done, K3sCluster, kubectl, untilRoles } from '../../harness/k3s/k3s-cluster.ts';
 import { must } from '../../harness/lab/machine.ts';
-import { missingForK3s, missingForSlurm } from '../../harness/lab/requirements.ts';
+import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { jobText, submit, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForK3s() ?? missingForSlurm(), 900_000);
+const test = testUnless(missingForK3s() ?? missingForServices(), 900_000);
 const guide = new Guide('faults/k3s/shares.test.ts');
-const cluster = new LabCluster({}, { PATH: `/run/bin:${k3sPath}` });
+const cluster = new K3sCluster({});
 after(() => cluster.stop());
 
 const samples = new Set<string>();
@@ -53,13 +51,13 @@ const untilOffers = (podMib: number) =>
   );
 
 const untilKube = (args: string, pattern: RegExp) =>
-  untilOutput(cluster.first, `PATH=${k3sPath} k3s kubectl ${args}`, pattern);
+  untilOutput(cluster.first, `k3s kubectl ${args}`, pattern);
 let job: string;
 
 test('a job has all the memory that it can get, so a large pod waits', async () => {
   await cluster.start(1, async ({ hosts }) => {
     for (const host of hosts)
-      await must(host, ['install', '-D', '/bin/true', '/run/bin/nvidia-container-runtime']);
+      await must(host, ['install', '-D', '/bin/true', '/usr/bin/nvidia-container-runtime']);
   });
   await untilRoles(cluster.first, { server: 1, agent: 0 });
   const { jobMib, podMib } = await waitFor(offers, { what: 'both offers', timeoutMs: 60_000 });
@@ -75,14 +73,14 @@ test('a job has all the memory that it can get, so a large pod waits', async () 
 });
 
 test('a larger share reaches the pods only after the job has ended', async () => {
-  const shell = shellOn(cluster.first, '/run/home', dirname(clusterctlProgram));
+  const shell = shellOn(cluster.first, '/root');
   const output = await guide.follow('Divide machines between jobs and pods', shell, {
     values: { atlas: 'node-a' },
   });
-  assert.match(output, /^shares +system: \d+ MiB; pods: \d cores?, 8192 MiB; jobs: /m);
+  assert.match(output, /^shares +system: \d+ MiB; logins: \d+ MiB; pods: \d cores?, 8192 MiB; jobs: /m);
   await untilOutput(
     cluster.first,
-    `${clusterctlProgram} status`,
+    `clusterctl status`,
     /node-a is draining: its cores, memory or GPUs change/,
   );
   await untilOffers(1024);
@@ -114,7 +112,7 @@ test('the share returns to the jobs, and the offers never added up to more than 
   await kubectl(cluster.first, ['apply', '-f', '/run/frozen-size.yaml']);
   await done(cluster.first, ['member', 'share', 'reset', '--tag', 'use=serving', '--yes']);
   for (const line of ['frozen-size.*denied', 'AddContainer.*default/big'])
-    await untilOutput(cluster.first, `grep -c '${line}' /var/log/clusteros/k3s-server.log`, /^[1-9]/);
+    await untilOutput(cluster.first, `journalctl --unit=k3s | grep -c '${line}'`, /^[1-9]/);
   await untilKube('delete -f /run/frozen-size.yaml', /deleted/);
   await untilOffers(1024);
   await untilKube('get pod big', /OutOfmemory/);

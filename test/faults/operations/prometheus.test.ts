@@ -4,16 +4,24 @@ import { globSync, readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { stringify } from 'yaml';
 import { clusterctl, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { missingForServices, ServiceCluster, startServiceLab } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { isInstalled, missingForSlurm } from '../../harness/lab/requirements.ts';
+import { isInstalled } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const missing = isInstalled('prometheus') ? undefined : 'needs prometheus (package prometheus)';
-const test = testUnless(missingForSlurm() ?? missing, 300_000);
-/** All tests in this file share one cluster and run in order. The bystander runs Prometheus. */
-const cluster = new LabCluster({ 'http.bind': '0.0.0.0:7480' });
+const test = testUnless(missingForServices() ?? missing, 300_000);
+
+/** The bystander has no system of its own, so that it can run this computer's Prometheus. */
+class WatchedCluster extends ServiceCluster {
+  protected override newLab(hosts: number) {
+    return startServiceLab({ hosts }, hosts - 1);
+  }
+}
+
+/** All tests in this file share one cluster and run in order. */
+const cluster = new WatchedCluster({ 'http.bind': '0.0.0.0:7480' });
 after(() => cluster.stop());
 
 const folder = '/var/log/prometheus';

@@ -1,20 +1,18 @@
 // Tests the web page with a real browser, on a cluster with real SLURM.
 import assert from 'node:assert/strict';
-import { dirname } from 'node:path';
 import { after } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
-import { clusterctlProgram, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { submit } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm() ?? missingForBrowser(), 300_000);
+const test = testUnless(missingForServices() ?? missingForBrowser(), 300_000);
 /** All tests in this file share one cluster and one page, and run in order. */
-const cluster = new LabCluster({});
+const cluster = new ServiceCluster();
 let browser: Browser | undefined;
 let page: Page;
 after(async () => {
@@ -60,14 +58,7 @@ test('the page of any member shows the health, the nodes and the jobs', async ()
 
 test('a drained member and the name of the operator appear in the history', async () => {
   const reason = 'new memory on Tuesday';
-  const drained = await host('node-c').run([
-    clusterctlProgram,
-    'member',
-    'drain',
-    'node-a',
-    '--reason',
-    reason,
-  ]);
+  const drained = await host('node-c').run(['clusterctl', 'member', 'drain', 'node-a', '--reason', reason]);
   assert.equal(drained.exitCode, 0, drained.stderr);
   await view('Machines');
   await until('[data-id=node-a]', reason);
@@ -77,12 +68,11 @@ test('a drained member and the name of the operator appear in the history', asyn
 
 test('the message at login contains the health', async () => {
   const script = new URL('../../../deploy/motd/50-clusteros', import.meta.url).pathname;
-  const env = { PATH: `${dirname(clusterctlProgram)}:${process.env.PATH}` };
   let stdout = '';
   // The script waits only two seconds, which is not always enough on a busy computer. For a moment, the summary can also be about the
   // leader.
   const hasHealth = async () => {
-    ({ stdout } = await host('node-c').run(['sh', script], { env }));
+    ({ stdout } = await host('node-c').run(['sh', script]));
     return /^Cluster lab: degraded\. node-a is drained: new memory on Tuesday\n/.test(stdout);
   };
   await waitFor(hasHealth, {

@@ -90,7 +90,7 @@ test('a laptop can install the package, log in and forward the web page', async 
 });
 
 test('with accounting, sacctmgr can list runaway jobs', async () => {
-  await done(member, configureCommand('slurm', { accounting: { enabled: true } }, '--yes', 'clusterctl'));
+  await done(member, configureCommand('slurm', { accounting: { enabled: true } }, '--yes'));
   await until(member, { what: 'slurmctld to register', timeoutMs: 90_000 }, async () => {
     return /\|6817$/m.test((await onMember('sacctmgr -nP show cluster format=cluster,controlport')).stdout);
   });

@@ -4,23 +4,21 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import {
   clusterctl,
-  clusterctlProgram,
   clusterctlText,
   membersOn,
   peerAddress,
   startAgent,
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { recoveryTimeoutMs } from '../../harness/lab/limits.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { SlurmLoad } from '../../harness/slurm/slurm-load.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm(), 600_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 600_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 const keyFile = '/etc/clusteros/cluster.key';
@@ -166,7 +164,7 @@ test('secrets do not appear in logs, arguments, environment variables, the repli
     ['status', '-o', 'json'],
     ['doctor'],
   ]) {
-    const { stdout: text } = await host.run([clusterctlProgram, ...args], { timeoutMs: 60_000 });
+    const { stdout: text } = await host.run(['clusterctl', ...args], { timeoutMs: 60_000 });
     assert.notEqual(text, '');
     for (const canary of canaries) assert.ok(!text.includes(canary));
   }

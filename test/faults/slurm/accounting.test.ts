@@ -3,35 +3,25 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
-import {
-  clusterctl,
-  clusterctlProgram,
-  clusterctlText,
-  untilCluster,
-} from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { clusterctl, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
+import { shell } from '../../harness/cluster/cluster.ts';
 import { configureCommand } from '../../harness/configure.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { missingForAccounting } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
 import { stateCopied, submit, untilEndedOnce } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForAccounting(), 300_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 300_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 const names = ['node-a', 'node-b', 'node-c'];
 const partition = { name: 'main', default: true };
 
 async function configure(host: Host, settings: object): Promise<void> {
-  const argv = configureCommand(
-    'slurm',
-    { partitions: [partition], ...settings },
-    '--yes',
-    clusterctlProgram,
-  );
+  const argv = configureCommand('slurm', { partitions: [partition], ...settings }, '--yes');
   const { exitCode, stderr } = await host.run(argv, { timeoutMs: 60_000 });
   assert.equal(exitCode, 0, stderr);
 }
@@ -66,7 +56,9 @@ async function runToItsEnd(script: string): Promise<string> {
 }
 
 test('three hosts run SLURM without accounting', async () => {
-  await cluster.start(names.length);
+  // Debian's own database hangs if it is stopped while it starts.
+  const stopTheirs = (host: Host) => shell(host, 'systemctl start mariadb; systemctl disable --now mariadb');
+  await cluster.start(names.length, async ({ hosts }) => void (await Promise.all(hosts.map(stopTheirs))));
   const host = cluster.lab.host('node-a');
   await untilCluster(host, 130, 'members=3', 'healthy');
   holder = cluster.lab.host(await controllerSeenBy(host));
@@ -169,7 +161,7 @@ test('after accounting is disabled, slurmdbd and the database stop, and jobs can
 });
 
 test('with the settings of the image, a new cluster records jobs from the start', async () => {
-  const fresh = new LabCluster({ 'integrations.slurm.accounting': true });
+  const fresh = new ServiceCluster({ 'integrations.slurm.accounting': true });
   try {
     await fresh.start(1);
     const [host] = fresh.hosts;

@@ -3,8 +3,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import {
   endJob,
   jobText,
@@ -16,8 +15,8 @@ import {
 } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
-const test = testUnless(missingForSlurm(), 120_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 120_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 test('a single machine runs all of SLURM', async () => {

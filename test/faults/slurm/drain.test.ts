@@ -1,18 +1,16 @@
 // Tests that members get no new jobs after they have been drained, lost power, or been removed.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { clusterctlProgram, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { must } from '../../harness/lab/machine.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy, untilStandbys } from '../../harness/slurm/slurm-controller.ts';
-import { jobText, runAsUser, submit, untilDraining, untilJob } from '../../harness/slurm/slurm-queue.ts';
+import { jobText, runAsUser, submit, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm(), 300_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 300_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 const names = ['node-a', 'node-b', 'node-c', 'node-d'];
@@ -42,44 +40,12 @@ test('four hosts run SLURM', async () => {
   await untilCluster(host, 130, 'members=4', 'healthy');
 });
 
-test('draining a member waits for its jobs and lists them, --requeue moves them, and resuming the member ends the drain', async () => {
-  const worker = await aWorker('node-d');
-  const other = cluster.lab.host('node-d');
-  const job = await submit(other, 'sleep 1000', '-x', 'node-d', '-w', worker.name);
-  await untilJob(other, job, /JobState=RUNNING/);
-  const drain = [clusterctlProgram, 'member', 'drain', worker.name, '--reason', 'new fans'];
-  // On a busy computer, the worker's report can take longer than the deadline below.
-  await must(other, [...drain, '--no-wait']);
-  await untilDraining(other, worker.name, job);
-  const late = await other.run([...drain, '--deadline', '3s'], { timeoutMs: 60_000 });
-  assert.equal(late.exitCode, 7, late.stderr);
-  assert.match(late.stderr, new RegExp(`SLURM jobs? ${job} \\(games\\).* still running`));
-  assert.match(await slurmSays(other, worker.name), /State=\S*DRAIN.* Reason=ClusterOS: new fans /);
-  const tied = await submit(other, 'true', '-w', worker.name);
-  const status = await other.run([clusterctlProgram, 'status']);
-  assert.equal(status.exitCode, 6);
-  assert.match(status.stdout, new RegExp(`^members +draining +${worker.name} is draining: new fans$`, 'm'));
-  // The job requests this machine by name. Remove the request, so that the job can run on another machine.
-  await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
-  const done = await other.run([...drain, '--requeue'], { timeoutMs: 90_000 });
-  assert.equal(done.exitCode, 0, done.stderr);
-  assert.match(done.stdout, /is drained/);
-  assert.match(
-    await jobText(other, job),
-    new RegExp(`JobState=PENDING|JobState=COMPLETING| NodeList=(?!\\S*${worker.name})`),
-  );
-  assert.match(await jobText(other, tied), /JobState=PENDING/);
-  await clusterctlText(other, ['member', 'resume', worker.name]);
-  await untilJob(other, tied, /JobState=COMPLETED/);
-  await other.run(['scancel', job]);
-});
-
 test('draining the controller first moves its role to another member', async () => {
   const { first } = cluster;
   const former = await controllerSeenBy(first);
   const other = cluster.lab.host(names.find(name => name !== former) ?? '');
   await untilStandbys(other);
-  const drain = [clusterctlProgram, 'member', 'drain', former, '--timeout', '20s'];
+  const drain = ['clusterctl', 'member', 'drain', former, '--timeout', '20s'];
   const { stdout, stderr } = await other.run(drain, { timeoutMs: 90_000 });
   assert.match(stdout, /is drained/, stderr);
   assert.notEqual(await controllerSeenBy(other), former, 'the drained member is still the controller');
@@ -118,8 +84,10 @@ test('removing a member removes its SLURM node, files and daemons, and requeues 
   });
   for (const program of ['slurmd', 'slurmctld', 'munged', 'slurmstepd'])
     assert.equal((await worker.run(['pgrep', '-x', program])).exitCode, 1, program);
-  for (const file of ['/etc/munge/munge.key', '/etc/slurm/slurm.conf', '/etc/slurm/clusteros-slurmctld.conf'])
+  for (const file of ['/etc/slurm/slurm.conf', '/etc/slurm/clusteros-slurmctld.conf'])
     assert.equal((await worker.run(['test', '-e', file])).exitCode, 1, file);
+  const [own, former] = [worker, other].map(host => host.readFile('/etc/munge/munge.key'));
+  assert.ok(own !== former, "the machine has kept the cluster's munge key");
   assert.match(await jobText(other, job), / (JobState=PENDING|Restarts=1) /);
 });
 

@@ -2,17 +2,10 @@
 // killed or frozen. Another member must continue with the job queue, and the old controller must stop.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import {
-  clusterctl,
-  clusterctlProgram,
-  type MemberRow,
-  membersOn,
-  untilCluster,
-} from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { clusterctl, type MemberRow, membersOn, untilCluster } from '../../harness/agents/agent-host.ts';
 import { untilProbeRounds } from '../../harness/agents/probe-rounds.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { PortWatch, trust } from '../../harness/slurm/port-watch.ts';
 import {
   controllerSeenBy,
@@ -33,8 +26,8 @@ import {
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm(), 300_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 300_000);
+const cluster = new ServiceCluster();
 let watch: PortWatch;
 /** Names of all controllers so far, in order. */
 const holders: string[] = [];
@@ -120,9 +113,9 @@ test('an operator can move the controller to a standby without losing jobs, but 
     row => row.name !== next.name && !isStandingBy(row) && row.name !== former,
   );
   assert.ok(aside);
-  const refused = await one.run([clusterctlProgram, 'service', 'move', 'slurm', '--to', aside.name]);
+  const refused = await one.run(['clusterctl', 'service', 'move', 'slurm', '--to', aside.name]);
   assert.match(refused.stderr, /standby with a current copy/);
-  const again = await one.run([clusterctlProgram, 'service', 'move', 'slurm', '--to', next.name]);
+  const again = await one.run(['clusterctl', 'service', 'move', 'slurm', '--to', next.name]);
   assert.equal(again.exitCode, 2);
   assert.match(again.stderr, /is already the slurm controller/);
   await untilStandbys(one);

@@ -2,11 +2,9 @@
 // machines.
 
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { cpSync, readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import {
-  clusterctlProgram,
   clusterctlText,
   type MemberRow,
   membersOn,
@@ -14,17 +12,17 @@ import {
   startAgent,
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
-import { environment, shell } from '../../harness/lab/machine.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
+import { shell } from '../../harness/lab/machine.ts';
 import { compileShim, missingForShim } from '../../harness/lab/shim.ts';
 import {
   asUser,
   blockSaving,
   endJob,
   queueKept,
+  replaceMungeKey,
   runAsUser,
   runUntilEnded,
   submit,
@@ -43,23 +41,13 @@ interface Part {
   readonly holds: boolean;
   readonly copy: string;
 }
-const missing = missingForSlurm() ?? missingForShim();
+const missing = missingForServices() ?? missingForShim();
 const test = testUnless(missing, 300_000);
 const compiled = missing === undefined ? compileShim('clock-ahead') : undefined;
 /** File on each host with the number of seconds by which its clock is ahead. */
 const clockFile = '/run/clock-ahead';
-// munged runs with another UID, so it does not inherit the library from the agent.
-const programs = dirname(compiled?.shim ?? '');
-if (compiled)
-  writeFileSync(
-    `${programs}/munged`,
-    `#!/bin/sh\nLD_PRELOAD=${compiled.shim} CLOCK_AHEAD_FILE=${clockFile} exec /usr/sbin/munged "$@"\n`,
-    { mode: 0o755 },
-  );
-const cluster = new LabCluster(
-  {},
-  { LD_PRELOAD: compiled?.shim ?? '', CLOCK_AHEAD_FILE: clockFile, PATH: `${programs}:${environment.PATH}` },
-);
+const clockShim = '/usr/lib/clock-ahead.so';
+const cluster = new ServiceCluster();
 after(async () => {
   await cluster.stop();
   compiled?.remove();
@@ -80,10 +68,7 @@ const observer = () => hostOf(withoutSlurm);
 
 async function parts(): Promise<readonly Part[]> {
   // The exit code is 6 while there is no working controller.
-  const argv = ['bash', '-c', '"$0" service show slurm -o json || [ $? = 6 ]', clusterctlProgram];
-  const { stdout, stderr } = await observer().run(argv, {
-    env: { CLUSTERCTL_ENDPOINT: `unix:${observer().paths.socket}` },
-  });
+  const { stdout, stderr } = await observer().run(['clusterctl', 'service', 'show', 'slurm', '-o', 'json']);
   assert.notEqual(stdout, '', stderr);
   return (JSON.parse(stdout) as { readonly parts: readonly Part[] }).parts;
 }
@@ -200,22 +185,20 @@ async function aWorker(): Promise<string> {
   return name;
 }
 
-/** Returns a script that changes the UID of alice. It overwrites /etc/passwd instead of replacing it, because the file is a mount point. */
-function renumber(from: number, to: number): string {
-  return `sed 's/^alice:x:${from}:/alice:x:${to}:/' /etc/passwd > /run/other && cat /run/other > /etc/passwd`;
-}
-
 async function prepare(lab: Lab): Promise<void> {
   for (const name of workers) {
     const size = `size=${diskMegabytes}m,mode=755`;
     await shell(lab.host(name), `mount -t tmpfs -o ${size} tmpfs ${stateFolder}`);
   }
   for (const host of lab.hosts) {
-    await shell(host, 'cp /etc/passwd /run/passwd && mount --bind /run/passwd /etc/passwd');
-    await shell(host, `echo alice:x:${alice}:60::/:/bin/sh >> /etc/passwd`);
+    await shell(host, `useradd --uid ${alice} --gid games alice`);
+    host.writeFile(clockShim, readFileSync(compiled?.shim ?? ''));
+    await shell(host, `systemctl set-environment LD_PRELOAD=${clockShim} CLOCK_AHEAD_FILE=${clockFile}`);
   }
-  for (const program of ['munged', `${programs}/munged`, 'slurmctld', 'slurmd'])
-    await shell(lab.host(withoutSlurm), `mount --bind /dev/null "$(command -v ${program})"`);
+  await shell(
+    lab.host(withoutSlurm),
+    'systemctl stop munge slurmd slurmctld; rm /usr/sbin/{munged,slurmctld,slurmd}',
+  );
 }
 
 test('a member without SLURM does not make the cluster unhealthy', async () => {
@@ -230,12 +213,7 @@ test('a member without SLURM does not make the cluster unhealthy', async () => {
 
 test('a munged with a wrong key is reported, and then gets the right key', async () => {
   const name = await aWorker();
-  const harm =
-    'head -c 1024 /dev/urandom > /run/other.key && chown munge /run/other.key && chmod 400 /run/other.key; ' +
-    'old=$(cat /run/munge/munged.pid); kill "$old"; while kill -0 "$old" 2>/dev/null; do sleep 0.02; done; ' +
-    'rm -f /run/munge/munged.pid; ' +
-    'setpriv --reuid munge --regid munge --clear-groups munged --key-file=/run/other.key --origin 127.0.0.1';
-  await shell(hostOf(name), harm);
+  await replaceMungeKey(hostOf(name));
   await untilReported(name, 'munge-key-differs');
   await jobRunsOn(others(name));
   await untilSaid(name, 'worker', 'ready');
@@ -257,7 +235,7 @@ test('a clock that is ten minutes ahead is reported with the difference', async 
 test('a user with different UIDs on two machines is reported with both UIDs and machines', async () => {
   const controller = await holder();
   const [name = ''] = others(controller);
-  await shell(hostOf(name), renumber(alice, alice + 1));
+  await shell(hostOf(name), `usermod --uid ${alice + 1} alice`);
   const asAlice = ['setpriv', '--reuid', String(alice), '--regid', '60', '--clear-groups'];
   const sbatch = ['sbatch', '--parsable', '--mem', '10', '-D', '/tmp', '-o', '/dev/null'];
   const argv = [...asAlice, ...sbatch, '--wrap', 'sleep 1000'];
@@ -273,11 +251,16 @@ test('a user with different UIDs on two machines is reported with both UIDs and 
     [name],
     'the warning was not reported exactly once',
   );
-  const status = await observer().run([clusterctlProgram, 'status']);
+  const status = await observer().run(['clusterctl', 'status']);
   assert.equal(status.exitCode, 6, 'the exit code does not show that there is a warning');
   assert.match(status.stdout, /^slurm +warning +.*alice has/m);
   await shell(hostOf(controller), `scancel ${stdout.trim()}`);
-  await shell(hostOf(name), renumber(alice + 1, alice));
+  await shell(hostOf(name), `usermod --uid ${alice} alice`);
+  await jobRunsOn(workers);
+});
+
+test('a node that somebody has deleted from SLURM is registered again', async () => {
+  await shell(hostOf(await holder()), `scontrol delete nodename=${await aWorker()}`);
   await jobRunsOn(workers);
 });
 
@@ -361,12 +344,8 @@ test('a full disk is reported, and another node continues with the saved queue',
 
 test('a machine that has lost its disk gets its name back, and SLURM has only one node for it', async () => {
   const name = others(await holder()).at(-1) ?? '';
-  const host = hostOf(name);
   const before = await rowOf(name);
-  await cluster.lab.powerOff(name);
-  await cluster.lab.powerOn(name);
-  const disks = ['/var/lib/clusteros', '/var/lib/slurm', '/etc/slurm', '/etc/munge', '/var/spool/slurmd'];
-  await shell(host, `find ${disks.join(' ')} -mindepth 1 -delete; mkdir -m 700 /var/lib/slurm/slurmctld`);
+  await cluster.reinstall(name);
   await cluster.restart(name, { peers: cluster.hosts.map(peerAddress) });
   await waitFor(async () => ![undefined, before?.id].includes((await rowOf(name))?.id), {
     timeoutMs: 60_000,

@@ -2,17 +2,25 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { clusterctlProgram, membersOn, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { membersOn, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
+import { untilOutput } from '../../harness/cluster/observe.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
-import { runAsUser, submit, untilEndedOnce, untilJob } from '../../harness/slurm/slurm-queue.ts';
+import {
+  endJob,
+  replaceMungeKey,
+  runAsUser,
+  runUntilEnded,
+  submit,
+  untilEndedOnce,
+  untilJob,
+} from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm(), 600_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 900_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 const names = ['node-a', 'node-b', 'node-c', 'node-d'];
@@ -21,11 +29,6 @@ const keyOf = async (host: Host) =>
 const credential = async (host: Host) => (await host.run(['munge', '--no-input'])).stdout;
 const isAccepted = async (host: Host, text: string) =>
   (await host.run(['unmunge'], { input: text })).exitCode === 0;
-/**
- * Returns whether SLURM repeats a job that ended on a disconnected machine while the key was being replaced. SLURM 24.11 does this, and
- * 22.05 does not (docs/slurm.md).
- */
-const startsAgain = async (host: Host) => !/ 22\./.test((await host.run(['sinfo', '--version'])).stdout);
 
 test('four hosts run SLURM', async () => {
   await cluster.start(names.length);
@@ -57,7 +60,7 @@ test('the munge key can be replaced while jobs are running, and a disconnected m
     { timeoutMs: 30_000, what: `${away} to be marked dead` },
   );
 
-  const rotate = [clusterctlProgram, 'service', 'rotate-key', 'slurm', '--yes', '-o', 'json'];
+  const rotate = ['clusterctl', 'service', 'rotate-key', 'slurm', '--yes', '-o', 'json'];
   const rotated = await on.run(rotate, { timeoutMs: 60_000 });
   assert.equal(rotated.exitCode, 0, `${rotated.stdout}${rotated.stderr}`);
   assert.deepEqual(JSON.parse(rotated.stdout), {
@@ -89,8 +92,9 @@ test('the munge key can be replaced while jobs are running, and a disconnected m
     timeoutMs: 60_000,
     what: `${away} to get the new key`,
   });
-  if (await startsAgain(on)) await untilJob(on, endsWhileCut, /JobState=COMPLETED/, 200_000);
-  else await untilEndedOnce(on, endsWhileCut, 90_000);
+  // SLURM may repeat a job that ended on a disconnected machine while the key was being replaced (docs/slurm.md). The agent
+  // waits two minutes before it requeues the job, and SLURM two more before it starts the job.
+  await untilJob(on, endsWhileCut, /JobState=COMPLETED/, 420_000);
   // If slurmctld sent a task to a machine with a different key, SLURM would delay the task for three minutes.
   await waitFor(async () => (await on.run(['squeue', '-h', '-r', '-j', many])).stdout === '', {
     timeoutMs: 60_000,
@@ -99,4 +103,22 @@ test('the munge key can be replaced while jobs are running, and a disconnected m
   });
   // This can take a while, because links to a machine that was disconnected still count as lossy for some time.
   await untilCluster(on, 120, 'healthy');
+});
+
+test('a job whose end slurmctld has refused is requeued', async () => {
+  const on = cluster.lab.host(await controllerSeenBy(cluster.first));
+  const worker = cluster.hosts.find(each => each !== on) as Host;
+  const job = await submit(on, runUntilEnded, '--mem', '10', '-w', worker.name);
+  await untilOutput(worker, `pgrep -u games`, /\d/);
+  // The agent would give munged the right key at once.
+  cluster.agentOn(worker.name).kill('SIGSTOP');
+  await replaceMungeKey(worker);
+  endJob([worker], job);
+  await untilOutput(
+    worker,
+    'cat /var/log/slurm/slurmd.log',
+    new RegExp(`\\[${job}\\.batch\\] done with step`),
+  );
+  cluster.agentOn(worker.name).kill('SIGCONT');
+  await untilJob(on, job, /Restarts=1 /, 420_000);
 });

@@ -3,10 +3,9 @@
 import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { after } from 'node:test';
-import { nodeAgent, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
 import {
   endJob,
@@ -19,8 +18,8 @@ import {
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm(), 400_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 400_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 const controllerLog = '/var/log/slurm/slurmctld.log';
@@ -66,7 +65,7 @@ test('after `node-agent recover`, the remaining machine runs SLURM and its jobs 
   await agent.child.exited;
   rmSync(copies, { recursive: true });
   renameSync(`${copies}.old`, copies);
-  const argv = [nodeAgent, 'recover', '--from-this-node', '--config', left.paths.config, '--yes'];
+  const argv = ['node-agent', 'recover', '--from-this-node', '--config', left.paths.config, '--yes'];
   const recovered = await left.run(argv, { timeoutMs: 20_000 });
   assert.equal(recovered.exitCode, 0, recovered.stderr);
   await cluster.restart(left.name);

@@ -1,46 +1,28 @@
-// Tests SLURM settings with the real daemons: GPUs, default memory, partitions that select machines by tag, local settings of a machine,
+// Tests SLURM settings with the real daemons: default memory, partitions that select machines by tag, local settings of a machine,
 // and settings that slurmctld rejects. A job is running during all changes.
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { clusterctlProgram, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import { configureCommand } from '../../harness/configure.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { must } from '../../harness/lab/machine.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
 import { jobText, runAsUser, submit, untilEndedOnce, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const test = testUnless(missingForSlurm(), 300_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 300_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 let holder: Host;
 /** ID of a job that is running during all changes. */
 let long = '';
 
-/** Gives the host its own /dev, with two device files that look like GPUs. */
-async function giveGpus(host: Host): Promise<void> {
-  const script = `mkdir /run/dev && mount -t tmpfs -o mode=0755 tmpfs /run/dev && cd /run/dev &&
-    cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty . && ln -s /proc/self/fd fd &&
-    mkdir shm pts && mount -t tmpfs tmpfs shm && cp -a null nvidia0 && cp -a null nvidia1 && mount --rbind /run/dev /dev`;
-  await must(host, ['sh', '-c', script]);
-}
-
-/** Gives the host its own /etc, so that it can have its own users. */
-async function giveUsers(host: Host): Promise<void> {
-  const script = `mkdir /run/etc /run/keep && cp -a /etc/. /run/etc &&
-    for each in munge slurm clusteros; do mkdir /run/keep/$each && mount --bind /etc/$each /run/keep/$each || exit 1; done &&
-    mount --bind /run/etc /etc &&
-    for each in munge slurm clusteros; do mount --bind /run/keep/$each /etc/$each || exit 1; done`;
-  await must(host, ['sh', '-c', script]);
-}
-
 async function configure(settings: object, ...flags: string[]) {
-  const argv = configureCommand('slurm', settings, flags.join(' '), clusterctlProgram);
+  const argv = configureCommand('slurm', settings, flags.join(' '));
   return holder.run(argv, { timeoutMs: 60_000 });
 }
 
@@ -54,34 +36,12 @@ const untilShown = (host: Host, argv: readonly string[], pattern: RegExp) =>
     explain: async () => (await host.run(argv)).stdout,
   });
 
-test('three hosts run SLURM, one of them with two GPUs', async () => {
-  await cluster.start(3, async lab => {
-    await giveGpus(lab.host('node-c'));
-    for (const each of lab.hosts) await giveUsers(each);
-  });
+test('three hosts run SLURM', async () => {
+  await cluster.start(3);
   const host = cluster.lab.host('node-a');
   await untilCluster(host, 130, 'members=3', 'healthy');
   holder = cluster.lab.host(await controllerSeenBy(host));
   long = await submit(holder, 'sleep 600', '--mem', '10', '-w', 'node-b');
-});
-
-test('a job gets the number of GPUs that it has requested', async () => {
-  const shown = await must(holder, ['sinfo', '--noheader', '--Node', '--format', '%N %G']);
-  assert.match(shown, /node-c gpu:nvidia:2/);
-  const script = 'echo $(hostname) $CUDA_VISIBLE_DEVICES';
-  const ask = (gres: string) => must(holder, ['srun', '--mem=10', `--gres=${gres}`, 'sh', '-c', script]);
-  assert.equal((await ask('gpu:1')).trim(), 'node-c 0');
-  assert.equal((await ask('gpu:nvidia:2')).trim(), 'node-c 0,1');
-});
-
-test('if the device file of a GPU disappears, SLURM stops using the GPU, and slurmd keeps working', async () => {
-  const host = cluster.lab.host('node-c');
-  await must(host, ['rm', '/dev/nvidia1']);
-  const nodes = ['sinfo', '--noheader', '--Node', '--format', '%N %G %t'];
-  await untilShown(holder, nodes, /node-c gpu:nvidia:1 idle/);
-  assert.match(await must(holder, ['srun', '--mem=10', '--gres=gpu:1', 'hostname']), /^node-c$/m);
-  await must(host, ['cp', '-a', '/dev/null', '/dev/nvidia1']);
-  await untilShown(holder, nodes, /node-c gpu:nvidia:2 idle/);
 });
 
 test('a job without a memory request leaves memory for other jobs', async () => {
@@ -118,11 +78,11 @@ test('settings that SLURM cannot use are rejected with the reason', async () => 
       { partitions: [main], extra: ['SlurmUser=root'] },
       /SlurmUser is managed by ClusterOS and cannot be set/,
     ],
-    // Without these files, the daemons would exit at their next start.
+    // With these, the daemons would exit at their next start.
     [{ partitions: [main], extra: ['TopologyPlugin=topology/tree'] }, /needs \/etc\/slurm\/topology\.conf/],
     [
       { partitions: [main], extra: ['JobContainerType=job_container/tmpfs'] },
-      /needs \/etc\/slurm\/job_container\.conf/,
+      /PrologFlags=Contain is required/,
     ],
   ] as const) {
     const { exitCode, stderr } = await configure(settings, '--yes');

@@ -1,4 +1,4 @@
-// Causes each fault of `npm run lab:systemd-failover` once.
+// Kills, freezes and stops the controller's agent under its own unit, whose watchdog and restarts the other tests turn off.
 import { after } from 'node:test';
 import { faults, SystemdCluster } from '../../harness/cluster/systemd-cluster.ts';
 import { missingForSystemd } from '../../harness/lab/requirements.ts';

@@ -3,9 +3,8 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { clusterctl, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
-import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy, untilStandbys } from '../../harness/slurm/slurm-controller.ts';
 import {
   blockSaving,
@@ -27,8 +26,8 @@ interface Recovered {
   readonly note: string;
 }
 
-const test = testUnless(missingForSlurm(), 300_000);
-const cluster = new LabCluster({});
+const test = testUnless(missingForServices(), 300_000);
+const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
 const recoveredOn = async (on: Host) => (await clusterctl(on, ['service', 'recovered-jobs'])) as Recovered[];

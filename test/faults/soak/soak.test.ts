@@ -37,6 +37,7 @@ test('two minutes of faults cost no job', async t => {
   lab = await startCluster();
   const rows = await soak(lab, 5, 2, line => t.diagnostic(line));
   t.diagnostic(tableOf(rows));
+  // Times depend on this computer. `make soak` judges them, and scenario S17d does so in virtual time.
   assert.deepEqual(
     rows.filter(row => !row.isTime && hasFailed(row)),
     [],

@@ -1,16 +1,10 @@
 // Tests access to a cluster from a person's own computer on a real tailnet, with clusterctl and the web page.
 import assert from 'node:assert/strict';
-import { dirname } from 'node:path';
 import { after } from 'node:test';
-import {
-  clusterctlProgram,
-  clusterctlText,
-  startAgents,
-  untilCluster,
-} from '../../harness/agents/agent-host.ts';
+import { clusterctlText, startAgents, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { submit } from '../../harness/slurm/slurm-queue.ts';
 import { buildTimeoutMs } from '../../harness/tailnet/limits.ts';
 import type { TailnetHost } from '../../harness/tailnet/tailnet-host.ts';
@@ -19,7 +13,7 @@ import { missingForTailnet, toolsFolder } from '../../harness/tailnet/tools.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const missing = missingForTailnet() ?? missingForSlurm();
+const missing = missingForTailnet() ?? missingForServices();
 const test = testUnless(missing, 120_000);
 let tailnet: TailnetLab | undefined;
 after(() => tailnet?.stop());
@@ -37,8 +31,7 @@ function world() {
 }
 
 const guide = new Guide('faults/tailnet/access.test.ts');
-const shellOf = ({ host }: TailnetHost) =>
-  shellOn(host, '/run/home', dirname(clusterctlProgram), toolsFolder);
+const shellOf = ({ host }: TailnetHost) => shellOn(host, '/root', toolsFolder);
 
 /** Signs a machine in as the documentation describes, but with the lab's control server. */
 async function signIn(machine: TailnetHost): Promise<void> {
@@ -55,7 +48,7 @@ async function signIn(machine: TailnetHost): Promise<void> {
 /** Runs clusterctl on the laptop, as its owner. */
 function fromLaptop(...args: readonly string[]) {
   const env = { XDG_CONFIG_HOME: '/var/log/config', USER: 'ada' };
-  return world().laptop.host.run([clusterctlProgram, ...args], { env, timeoutMs: 40_000 });
+  return world().laptop.host.run(['clusterctl', ...args], { env, timeoutMs: 40_000 });
 }
 
 async function pageStatus(): Promise<string> {
@@ -68,7 +61,7 @@ const onMember = (...args: readonly string[]) =>
   clusterctlText((world().members[0] as TailnetHost).host, args);
 
 testUnless(missing, buildTimeoutMs)('without settings, nobody can connect over the tailnet', async () => {
-  tailnet = await TailnetLab.start(3);
+  tailnet = await TailnetLab.start(3, 3);
   const { members, laptop } = world();
   for (const host of members) await signIn(host);
   laptop.writeSettings({

@@ -1,17 +1,10 @@
 // Tests agents on a real tailnet, without configured peer addresses. The agents must find each other by their tag, run SLURM, remain
 // members when their tailscaled fails, and contact no other devices.
 import assert from 'node:assert/strict';
-import { dirname } from 'node:path';
 import { after } from 'node:test';
-import {
-  clusterctlProgram,
-  membersOn,
-  type RunningAgent,
-  startAgent,
-  untilCluster,
-} from '../../harness/agents/agent-host.ts';
+import { membersOn, type RunningAgent, startAgent, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { buildTimeoutMs } from '../../harness/tailnet/limits.ts';
 import type { TailnetHost } from '../../harness/tailnet/tailnet-host.ts';
 import { TailnetLab } from '../../harness/tailnet/tailnet-lab.ts';
@@ -19,7 +12,7 @@ import { missingForTailnet } from '../../harness/tailnet/tools.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-const missing = missingForTailnet() ?? missingForSlurm();
+const missing = missingForTailnet() ?? missingForServices();
 const test = testUnless(missing, 240_000);
 const guide = new Guide('faults/tailnet/agents.test.ts');
 const strangersMax = 10;
@@ -101,7 +94,7 @@ async function srunOnAll(host: TailnetHost): Promise<void> {
 testUnless(missing, buildTimeoutMs)(
   'three members and ten other devices sign in to one tailnet',
   async () => {
-    tailnet = await TailnetLab.start(3 + 1 + strangersMax);
+    tailnet = await TailnetLab.start(3 + 1 + strangersMax, 3);
     const { members, strangers } = world();
     for (const host of members) await tailnet.join(host);
     const key = await tailnet.control.createKey({ isReusable: true });
@@ -166,11 +159,11 @@ test('a member creates a key with the OAuth client stored in the cluster, and a 
     { what: 'the API' },
   );
   const client = ['--id', 'kX', '--secret-file', '-', '--api-url', 'http://127.0.0.1:8090'];
-  const argv = [clusterctlProgram, 'key', 'tailnet', 'keep-client', ...client];
+  const argv = ['clusterctl', 'key', 'tailnet', 'keep-client', ...client];
   const kept = await first.host.run(argv, { input: `${secret}\n` });
   assert.equal(kept.exitCode, 0, kept.stderr);
   await guide.follow('clusterctl key tailnet create --ttl 15m', script =>
-    shellOn(second.host, '/run', dirname(clusterctlProgram))(`${script} > tailnet.key`),
+    shellOn(second.host, '/run')(`${script} > tailnet.key`),
   );
   guide.assertFinished();
   assert.equal(second.host.readFile('/run/tailnet.key'), `${key}\n`);

@@ -3,13 +3,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { stringify } from 'yaml';
-import {
-  clusterctlProgram,
-  newClusterKey,
-  nodeAgent,
-  type RunningAgent,
-  startAgent,
-} from '../../harness/agents/agent-host.ts';
+import { newClusterKey, type RunningAgent, startAgent } from '../../harness/agents/agent-host.ts';
 import type { Child } from '../../harness/lab/child.ts';
 import { buildTimeoutMs } from '../../harness/tailnet/limits.ts';
 import type { TailnetHost } from '../../harness/tailnet/tailnet-host.ts';
@@ -46,7 +40,7 @@ function world() {
 }
 
 async function diagnosed({ host }: TailnetHost): Promise<{ exitCode: number; findings: readonly Finding[] }> {
-  const argv = [nodeAgent, 'doctor', '--config', host.paths.config, '-o', 'json'];
+  const argv = ['node-agent', 'doctor', '--config', host.paths.config, '-o', 'json'];
   const { exitCode, stdout, stderr } = await host.run(argv, { timeoutMs: 60_000 });
   assert.notEqual(stdout, '', stderr);
   return { exitCode, findings: JSON.parse(stdout) as Finding[] };
@@ -135,7 +129,7 @@ test('on a single node all checks succeed, and clusterctl reports the same', asy
     findings.find(({ stage }) => stage === 'peers')?.text,
     'this machine is the only member of its cluster',
   );
-  const { exitCode, stdout } = await a.host.run([clusterctlProgram, 'doctor', '-o', 'json'], {
+  const { exitCode, stdout } = await a.host.run(['clusterctl', 'doctor', '-o', 'json'], {
     timeoutMs: 30_000,
   });
   assert.equal(exitCode, 0);

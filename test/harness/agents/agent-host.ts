@@ -1,15 +1,13 @@
-// Starts ClusterOS agents on machines, reads their logs, and runs clusterctl. Uses only the commands in bin/, never the agent's code.
+// Starts ClusterOS agents on machines, reads their logs, and runs clusterctl. A host with systemd must have the package. Other machines run the
+// commands in bin/.
 import { randomBytes } from 'node:crypto';
-import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
 import type { Child, Exit } from '../lab/child.ts';
+import { Host } from '../lab/host.ts';
 import { agentReadyTimeoutMs, agentStopTimeoutMs, clusterctlTimeoutMs } from '../lab/limits.ts';
 import type { Machine } from '../lab/machine.ts';
 import { waitFor } from '../wait-for.ts';
-
-const programs = fileURLToPath(new URL('../../../bin/', import.meta.url));
-export const nodeAgent = `${programs}node-agent`;
-export const clusterctlProgram = `${programs}clusterctl`;
+import { signalUnit, startUnit } from './agent-unit.ts';
 
 const peerPort = 7443;
 
@@ -50,8 +48,11 @@ export function peerAddress({ ip }: Machine): string {
   return `${ip}:${peerPort}`;
 }
 
+const hasSystemd = (machine: Machine): machine is Host => machine instanceof Host && machine.hasSystemd;
+
 export class RunningAgent {
   readonly machine: Machine;
+  /** Has the agent's output and exit code. To send a signal, use {@link kill}. */
   readonly child: Child;
   /** Events since the agent started. */
   readonly events: AgentEvent[] = [];
@@ -98,7 +99,7 @@ export class RunningAgent {
   }
 
   kill(signal: NodeJS.Signals): boolean {
-    return this.child.kill(signal);
+    return hasSystemd(this.machine) ? signalUnit(this.machine, signal) : this.child.kill(signal);
   }
 
   /** Stops the agent with SIGTERM, and with SIGKILL if that takes too long. @returns its exit status */
@@ -134,7 +135,7 @@ export class RunningAgent {
  */
 export async function startAgent(
   machine: Machine,
-  { peers, clusterKey = ownClusterKey, settings = {}, env = {}, program = nodeAgent }: AgentOptions,
+  { peers, clusterKey = ownClusterKey, settings = {}, env = {}, program }: AgentOptions,
 ): Promise<RunningAgent> {
   const { paths } = machine;
   const values = {
@@ -151,8 +152,10 @@ export async function startAgent(
   };
   machine.writeFile(paths.config, stringify(nested(values)));
   machine.writeFile(paths.clusterKey, clusterKey, { mode: 0o600 });
-  const argv = [program, 'start', '--foreground', '--config', paths.config];
-  const child = await machine.spawn(argv, { logFile: paths.log, env });
+  const argv = [program ?? 'node-agent', 'start', '--foreground', '--config', paths.config];
+  const child = hasSystemd(machine)
+    ? await startUnit(machine, env, program)
+    : await machine.spawn(argv, { logFile: paths.log, env });
   const agent = new RunningAgent(machine, child);
   const hasStarted = () => agent.events.some(({ event }) => event === 'agent.started');
   await waitFor(() => hasStarted() || !child.isRunning, {
@@ -179,7 +182,7 @@ export async function clusterctlText(
   args: readonly string[],
   timeoutMs = clusterctlTimeoutMs,
 ): Promise<string> {
-  const argv = [clusterctlProgram, ...args];
+  const argv = ['clusterctl', ...args];
   const env = { CLUSTERCTL_ENDPOINT: `unix:${machine.paths.socket}` };
   const { exitCode, stdout, stderr } = await machine.run(argv, { timeoutMs, env });
   if (exitCode !== 0)

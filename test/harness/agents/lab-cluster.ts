@@ -1,4 +1,5 @@
-// A lab with an agent on each host. All tests in a file share the lab, and run in order. The first test calls `start`.
+// A lab with an agent on each host, which the test starts, stops and restarts itself.
+// All tests in a file share the lab, and run in order. The first test calls `start`.
 import assert from 'node:assert/strict';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -11,6 +12,7 @@ import {
   startAgents,
 } from './agent-host.ts';
 
+/** Agents alone, on hosts without systemd. They start in a second, and run no services. */
 export class LabCluster {
   readonly #agents = new Map<string, RunningAgent>();
   readonly #settings: NonNullable<AgentOptions['settings']>;
@@ -19,7 +21,10 @@ export class LabCluster {
   #members = 0;
 
   /** @param env additional environment variables for each agent */
-  constructor(settings: NonNullable<AgentOptions['settings']>, env: NonNullable<AgentOptions['env']> = {}) {
+  constructor(
+    settings: NonNullable<AgentOptions['settings']> = {},
+    env: NonNullable<AgentOptions['env']> = {},
+  ) {
     this.#settings = settings;
     this.#env = env;
   }
@@ -34,11 +39,15 @@ export class LabCluster {
     prepare: (lab: Lab) => Promise<void> = async () => {},
     bystanders = 0,
   ): Promise<void> {
-    this.#lab = await Lab.start({ hosts: hosts + bystanders });
+    this.#lab = await this.newLab(hosts + bystanders);
     this.#members = hosts;
     await prepare(this.#lab);
     for (const agent of await startAgents(this.hosts, { settings: this.#settings, env: this.#env }))
       this.#agents.set(agent.machine.name, agent);
+  }
+
+  protected newLab(hosts: number): Promise<Lab> {
+    return Lab.start({ hosts });
   }
 
   async stop(): Promise<void> {

@@ -90,11 +90,15 @@ export async function linesOf(hosts: readonly Host[], file: string): Promise<str
   return texts.flatMap(text => text.split('\n').filter(Boolean));
 }
 
-/** How often slurmctld has started on any host, according to its own log. */
-export async function controllerStarts({ hosts }: Lab): Promise<number> {
+/** The wall-clock times at which slurmctld has started on any host, according to its own log. The hosts use UTC. */
+export async function controllerStartsMs({ hosts }: Lab): Promise<number[]> {
   const lines = await linesOf(hosts, '/var/log/slurm/slurmctld.log');
-  return lines.filter(line => /slurmctld version \S+ started/.test(line)).length;
+  return lines
+    .flatMap(line => /^\[(\S+)\] slurmctld version \S+ started/.exec(line)?.[1] ?? [])
+    .map(time => Date.parse(`${time}Z`));
 }
+
+export const controllerStarts = async (lab: Lab) => (await controllerStartsMs(lab)).length;
 
 /** Packages of a machine that people log in to. */
 export const loginPackages =

@@ -12,6 +12,7 @@ import { trust, turnsOf } from '../slurm/port-watch.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
 import { agentUnit, clusterctl, done, installAgents, until, untilHealthy } from './agent-service.ts';
+import { installPackage } from './installed-package.ts';
 
 export const faults = ['kill', 'hang', 'stop'] as const;
 const slurmctldPort = '6817';
@@ -53,7 +54,8 @@ export class SystemdCluster {
     const cluster = new SystemdCluster(lab);
     try {
       await Promise.all(lab.hosts.map(untilBooted));
-      await installAgents(cluster.#members);
+      await installPackage(cluster.#members, false);
+      for (const each of cluster.#members) await done(each, ['systemctl', 'start', agentUnit]);
       cluster.#turns.push((await cluster.#settled()).ip);
     } catch (error) {
       await explainFailure();
@@ -66,7 +68,7 @@ export class SystemdCluster {
   /** Starts submitting jobs, and recording which hosts accept connections to slurmctld. */
   async beginLoad(): Promise<void> {
     for (const each of this.#members) await done(each, ['install', '-m', '666', '/dev/null', files.ran]);
-    await trust(this.#first, this.#bystander, `PATH=$PATH:${programsPath}/bin clusterctl`);
+    await trust(this.#first, this.#bystander);
     const ips = this.#members.map(({ ip }) => ip).join(' ');
     const asker = `${programsPath}/node_modules/.bin/node ${programsPath}/test/harness/fixtures/port-asker.ts`;
     const watch = `exec ${asker} ${slurmctldPort} ${ips} > ${files.served}`;

@@ -1,5 +1,5 @@
-// A virtual machine that boots from its first disk as a real machine does, with firmware and a boot loader. Tests log in with an SSH key
-// that systemd reads from the firmware, so the disks contain no test files.
+// A virtual machine in QEMU. It boots from its first disk as a real machine does, with firmware and a boot loader, unless it is given a kernel.
+// Tests log in with an SSH key that systemd reads from the firmware, so the disks contain no test files.
 
 import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -74,7 +74,14 @@ export interface DiskMachineOptions {
   /** Memory in MiB. Default: enough for SLURM and an agent. */
   readonly memoryMib?: number;
   readonly processors?: number;
+  /** A kernel that QEMU starts itself, for a disk without a boot loader. The clock of such a machine is never slowed down. */
+  readonly kernel?: { readonly file: string; readonly initrd: string; readonly arguments: string };
+  /** Adds a network card with DHCP that reaches only this port of this computer's loopback interface, at {@link controlAddress}. */
+  readonly controlPort?: number | undefined;
 }
+
+/** HOST:PORT at which a machine reaches its `controlPort`. */
+export const controlAddress = '10.0.3.100:8080';
 
 /** Creates the SSH key for logging in to the machines in this folder. */
 export function makeKey(folder: string): void {
@@ -204,6 +211,11 @@ export class DiskMachine {
     return stdout.trimEnd();
   }
 
+  /** Writes a file as root, and creates its folder. */
+  async writeFile(path: string, input: string, { mode = 0o644 } = {}): Promise<void> {
+    await this.must(`install -D -m ${mode.toString(8)} /dev/stdin '${path}'`, { input });
+  }
+
   /** Returns all console output since power-on. */
   console(): string {
     const text = existsSync(this.#file('console')) ? readFileSync(this.#file('console'), 'utf8') : '';
@@ -220,7 +232,7 @@ export class DiskMachine {
 
   #command(sshPort: number): readonly string[] {
     const { firmware, folder, uuid, disks, wire, menuPicture, mac = '52:54:00:12:34:56' } = this.#options;
-    const { memoryMib = usualMemoryMib } = this.#options;
+    const { memoryMib = usualMemoryMib, kernel, controlPort } = this.#options;
     const isSecure = firmware === 'secure-boot';
     const key = readFileSync(`${folder}/key.pub`, 'utf8').trim();
     const door = `d /root/.ssh 0700 root root - -\nf+ /root/.ssh/authorized_keys 0600 root root - ${key}\n`;
@@ -242,6 +254,7 @@ export class DiskMachine {
       ...(menuPicture === undefined
         ? []
         : ['-device', 'VGA', '-qmp', `unix:${this.#file('qmp')},server=on,wait=off`]),
+      ...(kernel ? ['-kernel', kernel.file, '-initrd', kernel.initrd, '-append', kernel.arguments] : []),
       ...disks.flatMap(diskArguments),
       // Forwards a port for SSH. restrict=on prevents internet access.
       ['-netdev', `user,id=way-in,restrict=on,hostfwd=tcp:127.0.0.1:${sshPort}-:22`],
@@ -252,6 +265,7 @@ export class DiskMachine {
             ['-netdev', `socket,id=wire,mcast=${wire.group},localaddr=127.0.0.1`],
             ['-device', card('wire', wire.mac)],
           ]),
+      ...(controlPort === undefined ? [] : cableTo(controlPort)),
       ...(uuid === undefined ? [] : ['-uuid', uuid]),
       [
         '-smbios',
@@ -261,10 +275,20 @@ export class DiskMachine {
   }
 }
 
-function slowdownOf({ firmware, wire }: DiskMachineOptions): number {
+function cableTo(controlPort: number): readonly string[] {
+  const way = `guestfwd=tcp:${controlAddress}-cmd:socat - TCP:127.0.0.1:${controlPort}`;
+  return [
+    '-netdev',
+    `user,id=uplink,restrict=on,net=10.0.3.0/24,${way}`,
+    '-device',
+    'virtio-net-pci,netdev=uplink',
+  ];
+}
+
+function slowdownOf({ firmware, wire, kernel }: DiskMachineOptions): number {
   // An arm64 machine is emulated even if KVM works.
   if (firmware === 'arm64') return emulatedSlowdown;
-  return wire === undefined ? 1 : clusterSlowdown;
+  return wire === undefined || kernel ? 1 : clusterSlowdown;
 }
 
 function firmwareDrives(code: string, variables: string): readonly string[] {

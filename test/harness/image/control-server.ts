@@ -1,6 +1,7 @@
 // Runs a real Tailscale control server (headscale) on this computer's loopback interface. A virtual machine reaches it through eth2.
 import { writeFileSync } from 'node:fs';
 import { stringify } from 'yaml';
+import { controlAddress } from '../disk/disk-machine.ts';
 import { freePort } from '../free-port.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunResult, resultOf } from '../lab/machine.ts';
@@ -10,7 +11,6 @@ import { missingForTailnet, toolsFolder } from '../tailnet/tools.ts';
 import { dieWithUs } from './build.ts';
 import { watchedFolder } from './janitor.ts';
 import { missingForImage } from './requirements.ts';
-import { controlAddress } from './virtual-machine.ts';
 
 /** Returns the reason to skip tests with a tailnet; undefined if virtual machines on this computer can join one. */
 export function missingForTailnetImage(): string | undefined {

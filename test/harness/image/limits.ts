@@ -7,17 +7,11 @@ export const memoryMib = 1536;
 export const rootDiskMib = 4096;
 /** Size in MiB of the disk with the programs of ClusterOS. */
 export const programsDiskMib = 512;
-/** MTU of a tailnet interface in bytes, as in the lab. */
-export const mtuBytes = 1280;
 
 /** Timeout for bootstrapping Debian. It takes 85 s on two cores, and longer with a slow mirror. */
 export const rootBuildTimeoutMs = 420_000;
 /** Timeout for creating a file system from a folder, which usually takes 2 s. */
 export const diskBuildTimeoutMs = 60_000;
-/**
- * Timeout from power-on until a shell is available over SSH. It takes 31 s for one machine, and 52 s if two machines boot at the same time.
- */
-export const bootTimeoutMs = 600_000;
 /** Timeout for sshd's greeting. QEMU accepts connections before sshd is running on the machine, so ssh would otherwise wait forever. */
 export const greetingTimeoutS = 10;
 /** Pause between attempts to connect to a machine that is booting. */
@@ -28,8 +22,6 @@ export const connectPollMs = 50;
 export const runTimeoutMs = 180_000;
 /** Additional time before the machine kills a command that takes too long, so that the test reports the timeout first. */
 export const runGraceS = 5;
-/** Timeout from `systemctl poweroff` until QEMU exits. It usually takes a few seconds, but systemd gives a unit 90 s to stop. */
-export const powerOffTimeoutMs = 150_000;
 /** Number of console lines in an error message: enough for a kernel panic or a failed unit. */
 export const consoleLinesMax = 30;
 

@@ -1,12 +1,18 @@
 // Several virtual machines that share a network, a folder and an SSH key. When this process ends, even by SIGKILL, the kernel kills QEMU
 // and ssh, and a janitor removes the folder.
-import { readFileSync } from 'node:fs';
-import { must } from '../command.ts';
+import { statSync } from 'node:fs';
+import { DiskMachine, makeDisk, makeKey } from '../disk/disk-machine.ts';
 import { type WatchedFolder, watchedFolder } from './janitor.ts';
 import { type MachineRoot, machineRoot, type RootRecipe } from './machine-root.ts';
 import { makeProgramsDisk } from './programs-disk.ts';
-import { type BareMake, VirtualMachine } from './virtual-machine.ts';
 import { randomWire } from './wire.ts';
+
+export type RackMachine = DiskMachine & { readonly ip: string };
+
+/** A bare machine gets no host name or addresses on the kernel command line, and reaches a control server through eth2. */
+interface BareMake {
+  readonly controlPort: number;
+}
 
 interface Hardware {
   readonly processors: number;
@@ -14,10 +20,10 @@ interface Hardware {
 }
 
 export class Rack {
-  readonly machines: readonly VirtualMachine[];
+  readonly machines: readonly RackMachine[];
   readonly #folder: WatchedFolder;
 
-  private constructor(machines: readonly VirtualMachine[], folder: WatchedFolder) {
+  private constructor(machines: readonly RackMachine[], folder: WatchedFolder) {
     this.machines = machines;
     this.#folder = folder;
   }
@@ -26,7 +32,7 @@ export class Rack {
   static async buildBare(
     bare: BareMake,
     rootIn: (folder: string) => Promise<MachineRoot>,
-  ): Promise<{ readonly rack: Rack; readonly machine: VirtualMachine }> {
+  ): Promise<{ readonly rack: Rack; readonly machine: RackMachine }> {
     const rack = await Rack.#assemble(1, rootIn, { processors: 1, bare });
     return { rack, machine: rack.machine('node-a') };
   }
@@ -67,7 +73,7 @@ export class Rack {
     }
   }
 
-  machine(name: string): VirtualMachine {
+  machine(name: string): RackMachine {
     const found = this.machines.find(each => each.name === name);
     if (found === undefined) throw new Error(`unknown machine ${name}`);
     return found;
@@ -84,21 +90,35 @@ export class Rack {
   }
 }
 
-function machineMaker(folder: string, programs: string, hardware: Hardware) {
-  const key = `${folder}/key`;
-  must('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'test', '-f', key]);
-  const publicKey = readFileSync(`${key}.pub`, 'utf8').trim();
-  const network = randomWire();
-  return (root: MachineRoot, index: number) =>
-    new VirtualMachine({
-      name: `node-${String.fromCharCode(97 + index)}`,
-      index,
+function machineMaker(folder: string, programs: string, { processors, bare }: Hardware) {
+  makeKey(folder);
+  const group = randomWire();
+  return (root: MachineRoot, index: number): RackMachine => {
+    const [name, ip] = [`node-${String.fromCharCode(97 + index)}`, `100.64.0.${index + 1}`];
+    const number = (index + 1).toString(16).padStart(2, '0');
+    const address = (own: string, card: string) => `ip=${own}:::255.255.255.0::${card}:off`;
+    // net.ifnames=0 names the cards eth0, eth1 and eth2. An emulated processor does not speculate, so it needs no mitigations.
+    const always = 'root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off';
+    const given = `systemd.hostname=${name} ${address('10.0.2.15', 'eth0')} ${address(ip, 'eth1')}`;
+    const overlay = makeDisk(
+      `${folder}/${name}.qcow2`,
+      Math.ceil(statSync(root.disk).size / 2 ** 20),
+      root.disk,
+    );
+    const machine = new DiskMachine({
       folder,
-      root,
-      programs,
-      network,
-      key,
-      publicKey,
-      ...hardware,
+      name,
+      firmware: 'bios',
+      kernel: { file: root.kernel, initrd: root.initrd, arguments: bare ? always : `${always} ${given}` },
+      disks: [
+        { file: overlay, format: 'qcow2', bus: 'virtio', serial: 'root' },
+        { file: programs, format: 'raw', bus: 'virtio', serial: 'programs', isVolatile: true },
+      ],
+      uuid: `00000000-0000-4000-8000-0064000000${number}`,
+      wire: { group, mac: `52:54:00:64:00:${number}` },
+      controlPort: bare?.controlPort,
+      processors,
     });
+    return Object.assign(machine, { ip });
+  };
 }

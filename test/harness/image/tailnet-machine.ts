@@ -5,12 +5,12 @@ import { buildTools } from '../tailnet/tools.ts';
 import { bareRoot, type Release } from './bare-root.ts';
 import { ControlServer } from './control-server.ts';
 import { installClusterOs, installTailscale, writeInto } from './installed.ts';
+import type { RackMachine } from './rack.ts';
 import { Rack } from './rack.ts';
-import type { VirtualMachine } from './virtual-machine.ts';
 
 export interface TailnetMachine {
   readonly control: ControlServer;
-  readonly machine: VirtualMachine;
+  readonly machine: RackMachine;
   /** Cuts the power, and stops the control server. */
   remove(): Promise<void>;
 }
@@ -48,14 +48,14 @@ export async function bootOnTailnet(
   }
 }
 
-export const isAgentActive = async (machine: VirtualMachine) =>
+export const isAgentActive = async (machine: RackMachine) =>
   (await machine.run(['systemctl', 'is-active', 'node-agent'])).stdout === 'active\n';
 
-export const failedUnits = (machine: VirtualMachine) =>
+export const failedUnits = (machine: RackMachine) =>
   done(machine, ['systemctl', '--failed', '--plain', '--no-legend']);
 
 /** Returns the last journal entries of these units since the boot. */
-export async function journalOf(machine: VirtualMachine, units: readonly string[]): Promise<string> {
+export async function journalOf(machine: RackMachine, units: readonly string[]): Promise<string> {
   const argv = ['journalctl', '-b', '--no-pager', '-o', 'short-monotonic', '-n', '60'];
   return (await machine.run([...argv, ...units.flatMap(each => ['-u', each])])).stdout;
 }

@@ -1,16 +1,17 @@
 // Creates lab clusters with the real k3s and simulated containers (see test/harness/k3s), and inspects them with clusterctl and kubectl.
 import assert from 'node:assert/strict';
-import { clusterctlProgram } from '../agents/agent-host.ts';
-import { LabCluster } from '../agents/lab-cluster.ts';
+import type { AgentOptions } from '../agents/agent-host.ts';
+import { ServiceCluster } from '../agents/service-cluster.ts';
+import { untilBooted } from '../cluster/systemd-cluster.ts';
 import type { Host } from '../lab/host.ts';
-import type { RunResult } from '../lab/machine.ts';
+import type { Lab } from '../lab/lab.ts';
+import { environment, type RunResult, shell } from '../lab/machine.ts';
 import { waitFor } from '../wait-for.ts';
 import { isBuilt, labFolder } from './build.ts';
+import { k3sLauncher } from './package.ts';
 
-/** Returns the PATH for the hosts. It starts with the folder of this k3s version, so that the agents use this version. */
-export const pathWith = (version?: string) =>
-  `${isBuilt(version) ? labFolder(version) : ''}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
-export const k3sPath = pathWith();
+/** The PATH for a k3s that a test starts by hand. */
+export const k3sPath = `${isBuilt() ? labFolder() : ''}:${environment.PATH}`;
 
 export interface Part {
   readonly member: string;
@@ -27,16 +28,47 @@ export interface Part {
  */
 const roleTimeoutMs = 600_000;
 
-/** Creates a cluster without SLURM, which would only use CPU time. */
-export function k3sCluster(path = k3sPath): LabCluster {
-  return new LabCluster({ 'integrations.slurm.enabled': false }, { PATH: path });
+/** Hosts that have k3s, and a serial number that survives a new installation. */
+export class K3sCluster extends ServiceCluster {
+  /** By default without SLURM, which would only use CPU time. */
+  constructor(settings: AgentOptions['settings'] = { 'integrations.slurm.enabled': false }) {
+    super(settings);
+  }
+
+  protected override async newLab(hosts: number): Promise<Lab> {
+    const lab = await super.newLab(hosts);
+    await Promise.all(lab.hosts.map(equip));
+    return lab;
+  }
+
+  override async reinstall(name: string): Promise<Host> {
+    const host = await super.reinstall(name);
+    await equip(host);
+    return host;
+  }
+
+  /** Boots a host that is off, and starts its agent. */
+  async boot(name: string): Promise<void> {
+    await this.lab.powerOn(name);
+    await equip(this.lab.host(name));
+    await this.restart(name);
+  }
+}
+
+async function equip(host: Host): Promise<void> {
+  await untilBooted(host);
+  host.writeFile('/usr/bin/k3s', k3sLauncher(labFolder()), { mode: 0o755 });
+  const folder = '/sys/firmware/devicetree/base';
+  await shell(
+    host,
+    `mount -t tmpfs none /sys/firmware && mkdir -p ${folder} && echo "board of ${host.name}" > ${folder}/serial-number`,
+  );
 }
 
 /** Returns the Kubernetes roles that `clusterctl service show k3s` lists on `host`; empty if there are none. */
 export async function partsOn(host: Host): Promise<readonly Part[]> {
-  const argv = [clusterctlProgram, 'service', 'show', 'k3s', '-o', 'json'];
-  const env = { CLUSTERCTL_ENDPOINT: `unix:${host.paths.socket}` };
-  const { exitCode, stdout, stderr } = await host.run(argv, { timeoutMs: 10_000, env });
+  const argv = ['clusterctl', 'service', 'show', 'k3s', '-o', 'json'];
+  const { exitCode, stdout, stderr } = await host.run(argv, { timeoutMs: 10_000 });
   if (exitCode === 5) return [];
   // Exit code 6 means that a role is not ready.
   assert.ok(exitCode === 0 || exitCode === 6, stderr);
@@ -94,8 +126,7 @@ export const isReady = ({ status }: Node) =>
 
 /** Runs `clusterctl` on `host`. Resolves even if the command fails. */
 export function ctl(host: Host, args: readonly string[], timeoutMs = 30_000): Promise<RunResult> {
-  const env = { CLUSTERCTL_ENDPOINT: `unix:${host.paths.socket}`, HOME: '/run/home' };
-  return host.run([clusterctlProgram, ...args], { timeoutMs, env });
+  return host.run(['clusterctl', ...args], { timeoutMs, env: { HOME: '/root' } });
 }
 
 /** Runs `clusterctl`, which must succeed. Resolves with its output. */
@@ -115,18 +146,6 @@ export async function configure(host: Host, settings: object): Promise<void> {
   );
   // Exit code 6 means that not all servers are using the new settings yet.
   assert.ok(exitCode === 0 || exitCode === 6, stderr);
-}
-
-export async function addAgents(cluster: LabCluster, names: readonly string[]): Promise<void> {
-  await Promise.all(names.map(name => cluster.add(name)));
-}
-
-/** Gives a host a simulated hardware serial number. */
-export async function number(host: Host): Promise<void> {
-  const folder = '/sys/firmware/devicetree/base';
-  const script = `mount -t tmpfs none /sys/firmware && mkdir -p ${folder} && echo "board of ${host.name}" > ${folder}/serial-number`;
-  const { exitCode, stderr } = await host.run(['bash', '-c', script]);
-  assert.equal(exitCode, 0, stderr);
 }
 
 /** Lists or removes members of etcd through a server's etcd API. Resolves with the response. */

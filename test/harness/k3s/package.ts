@@ -21,18 +21,23 @@ export function missingK3sPackage(): string | undefined {
     : `compiling k3s needs ${missing}`;
 }
 
-/** Copies the lab's k3s to the hosts, and returns a launcher for it. It needs folders in place of the control groups, and cannot stack overlays. */
-export function compiledK3sLauncher(hosts: readonly Host[], version = k3sVersion): string {
-  labFolder(version);
-  for (const host of hosts) must('cp', ['-a', buildFolder(version), host.outside(`/opt/${version}`)]);
+/** A launcher for the lab's k3s in `folder`. It needs folders in place of the control groups, and cannot stack overlays. */
+export function k3sLauncher(folder: string): string {
   return `#!/bin/sh
 case $0 in */kubectl) set -- kubectl "$@" ;; esac
 case $1 in server | agent) exec unshare --mount sh -ec 'mount -t tmpfs none /sys/fs/cgroup
   mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
   mount --mkdir -t tmpfs none /var/lib/rancher/k3s/agent/containerd
-  exec "$0" "$@"' /opt/${version}/lab/k3s "$@" ;; esac
-exec /opt/${version}/lab/k3s "$@"
+  exec "$0" "$@"' ${folder}/k3s "$@" ;; esac
+exec ${folder}/k3s "$@"
 `;
+}
+
+/** Copies the lab's k3s to the hosts, and returns a launcher for it. */
+export function compiledK3sLauncher(hosts: readonly Host[], version = k3sVersion): string {
+  labFolder(version);
+  for (const host of hosts) must('cp', ['-a', buildFolder(version), host.outside(`/opt/${version}`)]);
+  return k3sLauncher(`/opt/${version}/lab`);
 }
 
 export function publishK3s(site: Site, hosts: readonly Host[], version = k3sVersion): void {

@@ -16,8 +16,8 @@ for point in "$@"; do
 done
 mount -t tmpfs -o mode=0755,nosuid,nodev tmpfs /run
 mount -t tmpfs -o mode=1777,nosuid,nodev tmpfs /dev/shm
-# Hosts have no cgroup controllers, because they would have to share them with this computer's systemd. But slurmd only starts if it can
-# determine the cgroup version. If it finds a tmpfs with a "systemd" hierarchy, it assumes version 1.
+# Hosts have no cgroup controllers, because they would have to share them with this computer's systemd. But a k3s that a test starts by
+# hand must be able to determine the cgroup version. If it finds a tmpfs with a "systemd" hierarchy, it assumes version 1.
 mount -t tmpfs -o mode=0755,nosuid,nodev,noexec tmpfs /sys/fs/cgroup
 mkdir /sys/fs/cgroup/systemd
 mount -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd || echo "no control groups: $name" >&2

@@ -26,6 +26,7 @@ export interface HostOptions extends SystemOptions {
 export class Host implements Machine {
   readonly name: string;
   readonly port: Port;
+  readonly hasSystemd: boolean;
   readonly paths: AgentPaths = {
     config: '/etc/clusteros/node.yaml',
     clusterKey: '/etc/clusteros/cluster.key',
@@ -41,6 +42,7 @@ export class Host implements Machine {
   constructor(port: Port, labFolder: string, options: HostOptions) {
     this.name = `node-${port.letter}`;
     this.port = port;
+    this.hasSystemd = options.tree !== undefined;
     this.#disk = `${labFolder}/${port.letter}`;
     this.#outlivesOwner = options.outlivesOwner;
     const root = () => `/proc/${this.initPid}/root`;
@@ -135,7 +137,7 @@ export class Host implements Machine {
     const { logFile, env, ...rest } = options;
     return await Child.launch([...this.enterCommand(), '--', ...argv], {
       ...rest,
-      env: { ...environment, ...env },
+      env: { ...environment, PATH: this.#system.path ?? environment.PATH, ...env },
       wrapped: true,
       isRelay: this.#system.hasRelay ?? false,
       ...(logFile === undefined ? {} : { logFile: this.outside(logFile) }),

@@ -34,9 +34,11 @@ export interface LabOptions {
   readonly wire?: Wire;
   /**
    * Folder with a Debian system from `debianTree`, which the hosts boot with systemd. By default, the hosts use this computer's programs
-   * and do not run systemd. A list has one folder for each host.
+   * and do not run systemd, so an agent there is only a member. A list has one folder for each host.
    */
   readonly tree?: string | readonly string[];
+  /** Shows the checkout and the cache on each host with systemd, at the same paths as on this computer. Not with `ownKernels`. */
+  readonly seesTools?: boolean;
   /** Gives each host with systemd an ext4 disk of its own. {@link Lab.powerOff} then loses the data that was not synced. */
   readonly ownDisks?: boolean;
   /** The size of each such disk. */
@@ -73,6 +75,7 @@ export class Lab {
     mayBeKept = false,
     wire,
     tree,
+    seesTools = false,
     ownDisks = false,
     diskGib,
     ownKernels,
@@ -92,6 +95,7 @@ export class Lab {
           new Host(port, folderOf(name), {
             outlivesOwner: mayBeKept,
             tree: typeof tree === 'object' ? tree[at] : tree,
+            seesTools,
             hasOwnDisk: ownDisks,
             diskGib,
             ownKernel:
@@ -105,6 +109,11 @@ export class Lab {
       await takeApart(name, janitor);
       throw error;
     }
+  }
+
+  /** The folder of this computer that the hosts with systemd have at /lustre/lab. */
+  get sharedFolder(): string {
+    return `${folderOf(this.name)}/shared`;
   }
 
   host(name: string): Host {

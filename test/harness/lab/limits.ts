@@ -59,20 +59,3 @@ export const writePauseMaxMs = 80;
  * client's retries.
  */
 export const recoveryTimeoutMs = 30_000;
-
-/**
- * Demo: timeout for three new agents to find each other and elect a leader. This takes a few seconds, most of which is the discovery
- * window.
- */
-export const demoClusterTimeoutMs = 60_000;
-/** Demo: timeout for starting munge, a SLURM controller and three workers. */
-export const demoServicesTimeoutMs = 180_000;
-/** Demo: timeout of one short job on idle nodes. */
-export const demoJobTimeoutMs = 60_000;
-/** Additional time for a command that has its own timeout, so that the command can report the timeout first. */
-export const graceMs = 5_000;
-/**
- * Demo: delay before events are printed, so that events from different logs can be sorted by time. The delay is longer than two reads of a
- * log file.
- */
-export const narrationDelayMs = 100;

@@ -16,6 +16,7 @@ import {
 import { identityOf, untilGone } from './processes.ts';
 import { isInstalled } from './requirements.ts';
 
+const programs = join(import.meta.dirname, '../../../bin');
 const folderName = /^clusteros-local-(\d+)-/;
 
 class LocalMachine implements Machine {
@@ -42,7 +43,7 @@ class LocalMachine implements Machine {
   async spawn(argv: readonly string[], options: Omit<LaunchOptions, 'wrapped'> = {}): Promise<Child> {
     // The kernel kills the child when this process ends, even if this process is killed.
     const deathWish = isInstalled('setpriv') ? ['setpriv', '--pdeathsig', 'KILL', '--'] : [];
-    const home = { HOME: this.#folder, USER: this.name };
+    const home = { HOME: this.#folder, USER: this.name, PATH: `${programs}:${environment.PATH}` };
     const child = await Child.launch([...deathWish, ...argv], {
       ...options,
       env: { ...environment, ...home, ...options.env },

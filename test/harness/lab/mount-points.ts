@@ -11,11 +11,6 @@ export const labsFolder = '/tmp';
 
 /** Folders that are private to each host and survive a power cut. /run and /dev/shm are private, too, but are empty after each boot. */
 export const privateFolders = [
-  '/etc/munge',
-  '/var/lib/munge',
-  '/etc/slurm',
-  '/var/lib/slurm',
-  '/var/spool/slurmd',
   '/var/log',
   '/etc/clusteros',
   '/var/lib/clusteros',

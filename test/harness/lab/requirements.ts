@@ -15,8 +15,17 @@ const programs: Readonly<Record<string, string>> = {
   nft: 'nftables',
 };
 
-/** Debian packages for a cluster on lab hosts that runs SLURM jobs. */
-export const clusterPackages: readonly string[] = ['iproute2', 'mount', 'munge', 'nftables', 'slurm-wlm'];
+/** Debian packages for a lab whose hosts run systemd and the built package. */
+export const clusterPackages: readonly string[] = [
+  'binutils',
+  'btrfs-progs',
+  'gcc',
+  'iproute2',
+  'libc6-dev',
+  'mmdebstrap',
+  'mount',
+  'nftables',
+];
 
 /** Lists and installs missing packages. @returns whether all packages are installed */
 export function installPackages(reason: string, packages: readonly string[]): boolean {
@@ -72,23 +81,6 @@ export function missingForK3s(version?: string): string | undefined {
   return (
     missingForLab() ??
     (isBuilt(version) ? undefined : 'k3s is not built yet: run "make test-faults ONLY=k3s" to build it')
-  );
-}
-
-/** Like {@link missingForLab}, for tests with the real SLURM. */
-export function missingForSlurm(): string | undefined {
-  const missing = ['munged', 'slurmctld', 'slurmd', 'srun'].find(program => !isInstalled(program));
-  return (
-    missingForLab() ?? (missing === undefined ? undefined : `needs ${missing} (packages slurm-wlm, munge)`)
-  );
-}
-
-/** Like {@link missingForSlurm}, for tests with job accounting. */
-export function missingForAccounting(): string | undefined {
-  const missing = ['slurmdbd', 'mariadbd'].find(program => !isInstalled(program));
-  return (
-    missingForSlurm() ??
-    (missing === undefined ? undefined : `needs ${missing} (packages slurmdbd, mariadb-server)`)
   );
 }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # PID 1 of a lab host with systemd. It mounts the host's Debian system, prints "ready", and then executes systemd. Changes to the system are
 # kept in the host's folder, or on its own disk there (own-disk.ts).
-# usage: systemd-init.sh HOSTNAME FOLDER TREE CHECKOUT GROUP CGROUP-OPTIONS
+# usage: systemd-init.sh HOSTNAME FOLDER TREE CHECKOUT GROUP CGROUP-OPTIONS [TOOLS-FOLDER...]
 set -euo pipefail
 name=$1 folder=$2 tree=$3 checkout=$4 group=$5 cgroup_options=$6
 root=$folder/root shared=$(dirname "$folder")/shared
@@ -33,6 +33,7 @@ mount -t proc proc "$root/proc"
 mount -t sysfs sysfs "$root/sys"
 mount -t tmpfs -o mode=0755,nosuid,nodev tmpfs "$root/run"
 mount -t tmpfs -o mode=1777,nosuid,nodev tmpfs "$root/tmp"
+for tools in "${@:7}"; do mount --mkdir --bind -o ro "$tools" "$root$tools"; done
 mount -t tmpfs -o mode=0755,nosuid tmpfs "$root/dev"
 mkdir "$root/dev/pts" "$root/dev/shm" "$root/dev/net"
 [ -z "${disk:-}" ] || mount --mkdir --bind "$disk" "$root/dev/.disk"

@@ -1,9 +1,11 @@
 // The three kinds of system that a host can run, and all that differs between them.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { cacheFolder } from '../cache-folder.ts';
 import { kernelFile } from '../kernel/build.ts';
 import { consoleIn } from '../kernel/console.ts';
 import { cgroupMountOptions } from './control-groups.ts';
+import { environment } from './machine.ts';
 import { layOutDisk, privateFolders } from './mount-points.ts';
 import { createDisk, createSystemDisk, cutDisk, diskMountPoint, imageIn, untilDiskFree } from './own-disk.ts';
 
@@ -12,6 +14,8 @@ export interface System {
   readonly init: readonly string[];
   /** Returns the prefix of a command on the host, given the nsenter that joins the namespaces of PID 1. Default: just that. */
   enter?(nsenter: readonly string[]): string[];
+  /** The PATH of commands, if it is not the usual one. */
+  readonly path?: string;
   /** True if a command runs elsewhere, and a process on this computer only stands for it. */
   readonly hasRelay?: boolean;
   createDisk?(): void;
@@ -38,6 +42,7 @@ export interface Place {
 export interface SystemOptions {
   /** Folder with a Debian system from `debianTree`, which the host boots with systemd. The checkout is then at /opt/clusteros. */
   readonly tree?: string | undefined;
+  readonly seesTools: boolean;
   readonly hasOwnDisk: boolean;
   readonly diskGib?: number | undefined;
   readonly ownKernel?: GuestSize | undefined;
@@ -65,10 +70,11 @@ export function systemAt(place: Place, options: SystemOptions): System {
   return withoutSystemd(place);
 }
 
-/** This computer's programs, with a few private folders. */
+/** This computer's programs and those of the checkout, with a few private folders. */
 function withoutSystemd({ name, folder, root }: Place): System {
   return {
     init: [pathOf('host-init.sh'), name, folder, ...privateFolders],
+    path: `${pathOf('../../../bin')}:${environment.PATH}`,
     createDisk: () => layOutDisk(folder),
     outside(path) {
       if (privateFolders.some(each => `${path}/`.startsWith(`${each}/`))) return `${folder}${path}`;
@@ -83,7 +89,7 @@ function withoutSystemd({ name, folder, root }: Place): System {
 function container(
   { name, folder, namespace, root }: Place,
   tree: string,
-  { hasOwnDisk, diskGib }: SystemOptions,
+  { seesTools, hasOwnDisk, diskGib }: SystemOptions,
 ): System {
   return {
     init: [
@@ -94,6 +100,7 @@ function container(
       pathOf('../../..'),
       namespace,
       cgroupMountOptions(),
+      ...(seesTools ? [pathOf('../../..'), cacheFolder] : []),
     ],
     // On a computer with cgroup v2, systemd cannot move a process from outside the host's group into a session (nsdelegate, cgroups(7)).
     enter: nsenter => [

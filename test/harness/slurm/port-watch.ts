@@ -1,7 +1,6 @@
 // Detects whether two members serve the same port at the same time. A host outside the cluster connects to the port on all members ten
 // times a second, and records which members accept. If two members accept at the same time, their turns interleave.
 import { fileURLToPath } from 'node:url';
-import { clusterctlProgram } from '../agents/agent-host.ts';
 import { configureCommand } from '../configure.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
@@ -43,9 +42,9 @@ export function turnsOf(taken: readonly Taken[]): readonly string[] {
 }
 
 /** Lets `bystander` through the members' firewalls. */
-export async function trust(on: Host, bystander: Host, program = clusterctlProgram): Promise<void> {
+export async function trust(on: Host, bystander: Host): Promise<void> {
   const { exitCode, stderr } = await on.run(
-    configureCommand('firewall', { trustedNetworks: [bystander.ip] }, '--yes', program),
+    configureCommand('firewall', { trustedNetworks: [bystander.ip] }, '--yes'),
     { timeoutMs: 60_000 },
   );
   if (exitCode !== 0) throw new Error(stderr);

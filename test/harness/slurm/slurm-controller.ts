@@ -1,5 +1,5 @@
 // Finds the member that is the SLURM controller, as reported by the agent on one host.
-import { clusterctlProgram, type MemberRow, membersOn } from '../agents/agent-host.ts';
+import { type MemberRow, membersOn } from '../agents/agent-host.ts';
 import { configureCommand } from '../configure.ts';
 import type { Host } from '../lab/host.ts';
 import { type WaitOptions, waitFor } from '../wait-for.ts';
@@ -26,10 +26,9 @@ export function controllerSeenBy(on: Host, { except, ...options }: ControllerOpt
 
 /** Makes the controller role move after five seconds instead of thirty, for tests with several failovers. Resets all other settings. */
 export async function shortenFailover(on: Host): Promise<void> {
-  const { exitCode, stderr } = await on.run(
-    configureCommand('slurm', { failoverSeconds: 5 }, '--yes', clusterctlProgram),
-    { timeoutMs: 60_000 },
-  );
+  const { exitCode, stderr } = await on.run(configureCommand('slurm', { failoverSeconds: 5 }, '--yes'), {
+    timeoutMs: 60_000,
+  });
   if (exitCode !== 0) throw new Error(stderr);
 }
 

@@ -1,22 +1,20 @@
 // Submits small jobs as an ordinary user, one at a time, even while there is no controller. Each job appends its name to a file, which
 // shows whether a job was lost or ran twice.
 import assert from 'node:assert/strict';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sharedPath } from '../cluster/cluster.ts';
 import type { Host } from '../lab/host.ts';
-import { labsFolder } from '../lab/mount-points.ts';
 import { waitFor } from '../wait-for.ts';
 import { runAsUser } from './slurm-queue.ts';
 
 /** Pause between two submissions, in milliseconds. */
 const pauseMs = 100;
 
+const runsFile = `${sharedPath}/runs`;
+
 export class SlurmLoad {
   readonly #from: Host;
   readonly #options: readonly string[];
-  /** All hosts of a lab can see this folder. */
-  readonly #folder = mkdtempSync(join(labsFolder, 'clusteros-load-'));
   readonly #ids = new Map<string, string>();
   #isOver = false;
   readonly #done: Promise<void>;
@@ -25,7 +23,7 @@ export class SlurmLoad {
   constructor(from: Host, options: readonly string[] = []) {
     this.#from = from;
     this.#options = options;
-    chmodSync(this.#folder, 0o777);
+    from.writeFile(runsFile, '', { mode: 0o666 });
     this.#done = this.#submit();
   }
 
@@ -50,12 +48,11 @@ export class SlurmLoad {
     const runs = this.#runs();
     assert.equal(new Set(runs).size, runs.length, `a job ran twice: ${runs.join(' ')}`);
     assert.equal(new Set(this.#ids.values()).size, this.#ids.size, 'two jobs got the same ID');
-    rmSync(this.#folder, { recursive: true });
   }
 
   async #submit(): Promise<void> {
     for (let n = 1; !this.#isOver; n++) {
-      const script = `#!/bin/sh\necho job${n} >> ${this.#folder}/runs\n`;
+      const script = `#!/bin/sh\necho job${n} >> ${runsFile}\n`;
       const argv = ['timeout', '5', 'sbatch', '--parsable', '-D', '/tmp', '-o', '/dev/null', '--mem=10'];
       const { exitCode, stdout } = await runAsUser(this.#from, [...argv, ...this.#options], {
         input: script,
@@ -66,8 +63,7 @@ export class SlurmLoad {
   }
 
   #runs(): readonly string[] {
-    const file = join(this.#folder, 'runs');
-    return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
+    return this.#from.readFile(runsFile).split('\n').filter(Boolean);
   }
 
   #missing(): readonly string[] {

@@ -60,6 +60,16 @@ export async function untilJob(
 export const untilEndedOnce = (on: Host, job: string, timeoutMs?: number, explain?: () => Promise<string>) =>
   untilJob(on, job, /JobState=COMPLETED .*Restarts=0 /, timeoutMs, explain);
 
+/** Starts munged again, with a key that no other machine has. */
+export const replaceMungeKey = (host: Host) =>
+  shell(
+    host,
+    `head -c 1024 /dev/urandom >/run/other.key && chown munge /run/other.key && chmod 400 /run/other.key
+old=$(cat /run/munge/munged.pid); kill "$old"; while kill -0 "$old" 2>/dev/null; do sleep 0.02; done
+rm -f /run/munge/munged.pid
+setpriv --reuid munge --regid munge --clear-groups munged --key-file=/run/other.key --origin 127.0.0.1`,
+  );
+
 const savedQueue = '/var/lib/slurm/slurmctld/job_state';
 
 /** Keeps slurmctld from saving its queue again: opening a pipe without a reader waits forever. @returns the path of the pipe */

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomFrom } from '../../simulation/random.ts';
 import { type AgentSize, sizeOfAgent } from '../cluster/agent-size.ts';
-import { controllerOf, controllerStarts } from '../cluster/cluster.ts';
+import { controllerOf, controllerStartsMs } from '../cluster/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { faults, plan } from './faults.ts';
@@ -10,7 +10,13 @@ import { beginLoad, endLoad } from './load.ts';
 
 /** The pause between two faults. It is long enough to tell whether squeue has recovered from the first. */
 const calmMs = 10_000;
+/** The agents need up to 3 s to reconnect and to confirm a leader (scenario S17d), and the probes ask once a second. */
 const recoveryMsMax = 5000;
+/**
+ * A move of the controller or a new key restarts slurmctld, but only once the fault is over. slurmctld waits for its open messages before it
+ * saves, which has taken 9 s. The next one then copies the queue and starts the database. That must not be slower than a failover.
+ */
+const restartMsMax = 30_000;
 /** An agent grows for a while after its start, as it meets each kind of work. */
 const leakMinutesMin = 30;
 
@@ -32,10 +38,10 @@ export async function soak(
   say: (line: string) => void,
 ): Promise<readonly Row[]> {
   const { hosts } = lab;
-  const startsBefore = await controllerStarts(lab);
   await beginLoad(lab);
   const beganMs = Date.now();
   const faultEndsMs: number[] = [];
+  const begun: { readonly title: string; readonly atMs: number }[] = [];
   const commands: Promise<unknown>[] = [];
   const sizes: (readonly AgentSize[])[] = [];
   let restartsAsked = 0;
@@ -47,9 +53,9 @@ export async function soak(
     const controller = await controllerOf(lab);
     const names = hit.map(host => (host === controller ? `${host.name} (controller)` : host.name));
     const during = command ? `, with "clusterctl ${command.args.join(' ')}"` : '';
-    say(
-      `${new Date().toISOString().slice(11, 19)}  ${kind} on ${names.join(', ')} for ${seconds} s${during}`,
-    );
+    const title = `${new Date().toISOString().slice(11, 19)}  ${kind} on ${names.join(', ')} for ${seconds} s${during}`;
+    begun.push({ title, atMs: Date.now() });
+    say(title);
     const end = await faults[kind](lab, hit, strength);
     if (command) {
       // The command may fail, and still take effect.
@@ -71,6 +77,15 @@ export async function soak(
   for (const error of new Set(counts.errors)) say(error);
   const seconds = (ms: number) => Math.round(ms / 100) / 10;
   say(`squeue after each fault, s: ${counts.recoveryMs.map(seconds).join(' ')}`);
+  const startsMs = (await controllerStartsMs(lab)).filter(atMs => atMs >= beganMs);
+  const slowest = { plain: 0, restart: 0 };
+  for (const [at, { title, atMs }] of begun.entries()) {
+    const [endMs = 0, tookMs = 0] = [faultEndsMs[at], counts.recoveryMs[at]];
+    const kind = startsMs.some(each => each >= atMs && each <= endMs + tookMs) ? 'restart' : 'plain';
+    slowest[kind] = Math.max(slowest[kind], tookMs);
+    if (tookMs > recoveryMsMax)
+      say(`${seconds(tookMs)} s${kind === 'restart' ? ', with a restart,' : ''} after ${title}`);
+  }
   return [
     { what: 'faults', value: faultEndsMs.length },
     { what: 'jobs', value: counts.jobs },
@@ -87,13 +102,19 @@ export async function soak(
     { what: 'long jobs killed', value: counts.killed, most: 0 },
     { what: 'failed writes to /cluster', value: counts.failedWrites, most: 0 },
     { what: 'refused submissions', value: counts.refused },
-    { what: 'controller restarts', value: (await controllerStarts(lab)) - startsBefore, most: restartsAsked },
+    { what: 'controller restarts', value: startsMs.length, most: restartsAsked },
     ...(minutes >= leakMinutesMin ? growthRows(sizes, say) : []),
     { what: 'time without squeue, s', value: seconds(counts.silentMs), isTime: true },
     {
       what: 'slowest squeue after a fault, s',
-      value: seconds(Math.max(...counts.recoveryMs)),
+      value: seconds(slowest.plain),
       most: seconds(recoveryMsMax),
+      isTime: true,
+    },
+    {
+      what: '... if slurmctld restarted, s',
+      value: seconds(slowest.restart),
+      most: seconds(restartMsMax),
       isTime: true,
     },
   ];

@@ -96,11 +96,9 @@ export class TailnetHost {
     );
   }
 
-  /** Runs a program from `bin/` of this checkout, such as tailscale-auth. */
+  /** Runs a program of the boot chain, such as tailscale-auth. */
   async boot(program: string, ...args: readonly string[]): Promise<RunResult> {
     const tool = program === 'tailscale-auth' ? ['--tailscale', `${toolsFolder}/tailscale`] : [];
-    return await this.host.run([`${programs}${program}`, ...tool, ...args], { timeoutMs: joinTimeoutMs * 2 });
+    return await this.host.run([program, ...tool, ...args], { timeoutMs: joinTimeoutMs * 2 });
   }
 }
-
-const programs = new URL('../../../bin/', import.meta.url).pathname;

@@ -2,7 +2,8 @@
 // connected by a network that does not use tailnet addresses.
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
 import type { Status } from '../../../src/integrations/tailscale/schemas.ts';
-import { Lab } from '../lab/lab.ts';
+import { startServiceLab } from '../agents/service-cluster.ts';
+import type { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
 import { ControlServer } from './control-server.ts';
 import { TailnetHost } from './tailnet-host.ts';
@@ -22,10 +23,14 @@ export class TailnetLab {
     this.hosts = hosts;
   }
 
-  /** Compiles missing programs, and then starts all hosts, without signing them in. @param count number of hosts on the tailnet */
-  static async start(count: number): Promise<TailnetLab> {
+  /**
+   * Compiles missing programs, and then starts all hosts, without signing them in.
+   * @param count number of hosts on the tailnet
+   * @param installed how many of them get systemd and the package
+   */
+  static async start(count: number, installed = 0): Promise<TailnetLab> {
     buildTools();
-    const lab = await Lab.start({ hosts: count + 1, wire: groundWire });
+    const lab = await startServiceLab({ hosts: count + 1, wire: groundWire }, installed);
     try {
       const hosts = lab.hosts.map(host => new TailnetHost(host));
       const control = new ControlServer((hosts.pop() as TailnetHost).host);

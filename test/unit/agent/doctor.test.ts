@@ -41,6 +41,7 @@ async function healthyMachine(t: TestContext) {
   const keyFile = join(await temporaryFolder(t), 'cluster.key');
   await writeFile(keyFile, `${Buffer.alloc(32, 7).toString('base64')}\n`, { mode: 0o600 });
   const host = new MemoryHost();
+  host.put('/proc/1/comm', 'systemd\n');
   host.programs.set('timedatectl', () => ({ stdout: 'yes\n' }));
   host.programs.set('getent', () => ({ stdout: '192.0.2.1 STREAM\n' }));
   host.programs.set('ip', () => ({ stdout: 'default via 192.168.1.1 dev eth0 proto dhcp metric 100\n' }));
@@ -220,6 +221,13 @@ for (const [title, cause, expected] of problems)
     );
     assert.match(found.map(({ stage, text, fix }) => `${stage}: ${text}: ${fix}`).at(-1) ?? '', expected);
   });
+
+test('a machine without systemd is told what it lacks', async t => {
+  const machine = await healthyMachine(t);
+  machine.host.files.delete('/proc/1/comm');
+  const found = (await findingsOf(machine)).find(({ stage }) => stage === 'systemd');
+  assert.match(`${found?.state} ${found?.text}`, /^note .*without users, firewall, SLURM/);
+});
 
 test('a check that only warns does not stop the later checks', async t => {
   const machine = await healthyMachine(t);

@@ -8,7 +8,6 @@ import { encodeMessage } from '../../../src/agent/peers/codec.ts';
 import { v1 } from '../../../src/api/proto.ts';
 import { version } from '../../../src/api/version.ts';
 import { claimText } from '../../../src/membership/claim-codec.ts';
-import { clusterctlProgram, nodeAgent } from '../../harness/agents/agent-host.ts';
 import { must } from '../../harness/command.ts';
 import { id, messages } from '../agent/sample-messages.ts';
 import { claimOf } from '../membership/records.ts';
@@ -39,7 +38,11 @@ const report = {
 writeFileSync(join(out, 'member-record.json'), claimText(claimOf(id, { version, services: [report] })));
 
 using work = mkdtempDisposableSync(join(tmpdir(), 'clusteros-record-'));
-const agent = spawn(nodeAgent, ['start', ...(await fixtureFlags(work.path))], { stdio: 'ignore' });
+const agent = spawn(
+  `${import.meta.dirname}/../../../bin/node-agent`,
+  ['start', ...(await fixtureFlags(work.path))],
+  { stdio: 'ignore' },
+);
 const env = { CLUSTERCTL_ENDPOINT: `unix:${work.path}/agent.sock`, USER: 'ada' };
 try {
   for (const line of [
@@ -51,7 +54,7 @@ try {
     'member drain atlas --reason fans',
     `backup export ${out}/backup.json`,
   ])
-    must(clusterctlProgram, line.split(' '), { env });
+    must(`${import.meta.dirname}/../../../bin/clusterctl`, line.split(' '), { env });
 } finally {
   agent.kill();
   await once(agent, 'exit');

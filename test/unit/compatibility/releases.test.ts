@@ -12,7 +12,6 @@ import { version } from '../../../src/api/version.ts';
 import { claimFrom } from '../../../src/membership/claim-codec.ts';
 import { settingsIn as k3sSettingsIn } from '../../../src/model/k3s.ts';
 import { settingsIn as userSettingsIn } from '../../../src/model/users.ts';
-import { nodeAgent } from '../../harness/agents/agent-host.ts';
 import { must } from '../../harness/command.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { waitFor } from '../../harness/wait-for.ts';
@@ -36,9 +35,11 @@ test(`an agent that finds a data folder of ${former} changes nothing, and says w
   const listing = () => must('find', [folder, '-printf', '%p %s %m %T@\\n']);
   const before = listing();
   for (const verb of ['start', 'init']) {
-    const { status, stderr } = spawnSync(nodeAgent, [verb, ...flags], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(`${import.meta.dirname}/../../../bin/node-agent`, [verb, ...flags], {
+      encoding: 'utf8',
+    });
     assert.equal(status, 2);
-    assert.match(stderr, /is from ClusterOS 0.2.0.*Nothing was changed.*clusterctl backup restore --file/);
+    assert.match(stderr, /has format none.*Nothing was changed.*restore a backup/);
   }
   assert.deepEqual(listing(), before);
 });

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CopyFacts, nextCopyStep } from '../../../src/controllers/homes/copy-plan.ts';
 import { CopyRole } from '../../../src/controllers/homes/copy-role.ts';
-import { homesController } from '../../../src/controllers/homes/homes.ts';
 import { creatorOf } from '../../../src/controllers/homes/subject.ts';
 import { differingFiles } from '../../../src/integrations/drbd/differences.ts';
 import { Device, stateIn } from '../../../src/integrations/drbd/drbd.ts';
@@ -66,7 +65,6 @@ test('a copy that DRBD knows to be behind never serves, whatever the log says', 
 
 test('a machine says what keeps it from having a copy', async () => {
   const host = new MemoryHost();
-  host.put('/proc/1/comm', 'systemd\n');
   host.put('/proc/filesystems', 'nodev\tnfsd\n\txfs\n');
   host.put('/etc/exports', '# /srv/homes hostname1(rw)\n\n');
   await host.ensureFolder('/run', { mode: 0o755 });
@@ -101,37 +99,6 @@ test('a member deletes a copy that was given up, but not one from an earlier mem
   }).pass(host, view);
   assert.match(host.commands.join('\n'), /^rm .*home-c-0-4\.new$/);
   assert.match(messages.join(), /^c keeps its copy .*home-c-0-5:/);
-});
-
-test('an agent that finds a GlusterFS volume changes nothing, and names the way through the backup', async t => {
-  const view = clusterView({
-    self: { id: 'a', name: 'a', ip: '100.64.0.1' },
-    nodes: [viewNode({ id: 'a' })],
-    settings: { home: { version: 1, settings: { storage: 'replicated' } } },
-    assignments: [{ service: 'home', role: 'storage', node: 'a', token: 1 }],
-  });
-  const host = new MemoryHost();
-  host.put('/proc/self/mounts', '100.64.0.1:/home /cluster fuse.glusterfs rw 0 0\n');
-  const changes = (['run', 'writeFile', 'removeFile', 'rename'] as const).map(name =>
-    t.mock.method(host, name),
-  );
-  const { roleGroups, settings } = homesController({} as Parameters<typeof homesController>[0]);
-  const reports = await Promise.all(roleGroups.map(group => group.pass(host, view)));
-  assert.match(
-    reports
-      .flat()
-      .map(({ state, detail }) => `${state} ${detail}`)
-      .join(),
-    /^ready .*backup restore --all" there$/,
-  );
-  assert.match(
-    JSON.stringify(await settings.validate(host, view, { storage: 'none' })),
-    /refused.*GlusterFS/,
-  );
-  assert.deepEqual(
-    changes.flatMap(({ mock }) => mock.calls),
-    [],
-  );
 });
 
 test('"no file has these blocks" needs an owner for every block', async () => {

@@ -1,6 +1,7 @@
 // A fake of Host, which keeps files in memory and runs functions instead of programs. Also contains a small model of munge and SLURM. Uses
 // no timers, random numbers or real processes.
 import type { Host, Outcome, Ownership, RunOptions } from '../../../src/host/host.ts';
+import { systemdPrograms } from './memory-systemd.ts';
 
 export interface MemoryFile {
   readonly content: Uint8Array;
@@ -19,7 +20,7 @@ export class MemoryHost implements Host {
   readonly files = new Map<string, MemoryFile>();
   readonly folders = new Map<string, Ownership>();
   /** Installed programs, by name. */
-  readonly programs = new Map<string, Program>();
+  readonly programs = new Map<string, Program>(Object.entries(systemdPrograms()));
   /** PID → name of the running process. */
   readonly processes = new Map<number, string>();
   /** Every command that was run, in order. */
@@ -47,7 +48,12 @@ export class MemoryHost implements Host {
     { input = '', env }: Partial<RunOptions> = {},
   ): Promise<Outcome> {
     this.commands.push([program, ...args].join(' '));
-    const found = this.programs.get(program);
+    return this.runNow([program, ...args], input, env);
+  }
+
+  /** Like `run`, for a fake that starts another program. Does not record the command. */
+  runNow([program = '', ...args]: readonly string[], input = '', env?: RunOptions['env']): Outcome {
+    const found = this.programs.get(program.replace(/^\/usr\/sbin\//, ''));
     if (!found) return { exitCode: 127, stdout: '', stderr: `spawn ${program} ENOENT` };
     return { exitCode: 0, stdout: '', stderr: '', ...found(args, this, input, env) };
   }
@@ -238,7 +244,10 @@ export class SlurmWorld {
       find: () => ({}),
       uname: () => ({ stdout: 'x86_64\n' }),
       ...mungePrograms(host),
-      ...launchers(host),
+      // Runs the script that supervises slurmctld.
+      bash: args =>
+        host.programs.get('slurmctld')?.(args.slice(args.lastIndexOf('slurmctld') + 1), host, '') ??
+        refuse('no slurmctld'),
       slurmctld: args => this.#slurmctld(host, name, args),
       slurmd: args => this.#slurmd(host, ip, args),
       squeue: args => this.#squeue(host, args),
@@ -394,21 +403,6 @@ function mungePrograms(host: MemoryHost): Readonly<Record<string, Program>> {
       // munged reads its key only when it starts.
       host.mungedKey = host.files.get('/etc/munge/munge.key')?.content;
       host.startProcess('munged', '/run/munge/munged.pid');
-      return {};
-    },
-  };
-}
-
-/** The programs that start daemons. */
-function launchers(host: MemoryHost): Readonly<Record<string, Program>> {
-  const run = (program = '', args: readonly string[]) =>
-    host.programs.get(program)?.(args, host, '') ?? refuse(`no ${program}`);
-  return {
-    // Runs the script that supervises slurmctld.
-    bash: args => run('slurmctld', args.slice(args.lastIndexOf('slurmctld') + 1)),
-    // Runs a daemon in the background, and saves its standard error in a file.
-    setsid: ([_fork, _bash, _option, _script, errorFile = '', program, ...args]) => {
-      host.put(errorFile, run(program, args).stderr ?? '');
       return {};
     },
   };

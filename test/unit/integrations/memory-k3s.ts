@@ -5,6 +5,7 @@ import { files, folders } from '../../../src/integrations/k3s/names.ts';
 import { MemoryEtcd } from './k3s/memory-etcd.ts';
 import { MemoryKube } from './k3s/memory-kube.ts';
 import { authorityText, configOf, end, hashOf, type Life, live, removed } from './k3s/memory-process.ts';
+import { addK3sUnits } from './k3s/memory-unit.ts';
 import { MemoryHost, type Program } from './memory-host.ts';
 
 export interface Habits {
@@ -106,15 +107,7 @@ export class MemoryK3s {
     });
     // A snapshot with the text "foreign" was taken with a different server token.
     host.programs.set('grep', args => ({ exitCode: host.text(args.at(-1) ?? '') === 'foreign' ? 1 : 0 }));
-    host.programs.set('start-stop-daemon', args => {
-      this.advance();
-      const kind = args.at(-1) === 'server' ? 'server' : 'agent';
-      const pidFile = args[args.indexOf('--pidfile') + 1] ?? '';
-      const log = args[args.indexOf('--output') + 1] ?? '';
-      host.put(log, host.text(log));
-      this.begin(machine, kind, pidFile);
-      return {};
-    });
+    addK3sUnits(this, machine);
     return machine;
   }
 

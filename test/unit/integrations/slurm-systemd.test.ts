@@ -14,30 +14,16 @@ const controllersFile = '/sys/fs/cgroup/cgroup.controllers';
 const cgroupConf = '/etc/slurm/cgroup.conf';
 const ready = ['controller ready', 'worker ready'];
 
-/**
- * Installs the fake. Returns the list of systemctl calls, to which later calls are added. Each call records whether slurm.conf existed at
- * that time.
- */
-function withSystemd(host: MemoryHost): string[] {
+/** Returns the list of calls that mask or unmask units, to which later calls are added. Each records whether slurm.conf existed at that time. */
+function masksOn(host: MemoryHost): string[] {
   const calls: string[] = [];
-  host.put('/proc/1/comm', 'systemd\n');
-  // Like systemd, replace "$$" with "$", and remove variables, because none are set. Then run the command of the unit directly.
-  const expanded = (text: string) =>
-    text.replace(/\$\$|\$\{[^}]*\}|\$\w+/g, found => (found === '$$' ? '$' : ''));
-  host.programs.set('systemd-run', (args, on, input) => {
-    const [program = '', ...rest] = args.slice(args.indexOf('--') + 1).map(expanded);
-    return on.programs.get(program)?.(rest, on, input) ?? { exitCode: 1 };
-  });
-  host.programs.set('systemctl', ([verb = '', ...units]) => {
-    if (verb === 'show' || verb === 'reset-failed') return {};
-    calls.push(
-      `${verb} ${units.join(' ')}, slurm.conf ${host.text('/etc/slurm/slurm.conf') === '' ? 'absent' : 'there'}`,
-    );
-    for (const unit of units) {
-      if (verb === 'mask') host.put(`/etc/systemd/system/${unit}`, '');
-      else host.files.delete(`/etc/systemd/system/${unit}`);
-    }
-    return {};
+  const systemctl = host.programs.get('systemctl');
+  host.programs.set('systemctl', (args, ...rest) => {
+    if (args[0]?.endsWith('mask'))
+      calls.push(
+        `${args.join(' ')}, slurm.conf ${host.text('/etc/slurm/slurm.conf') === '' ? 'absent' : 'there'}`,
+      );
+    return systemctl?.(args, ...rest) ?? {};
   });
   return calls;
 }
@@ -47,7 +33,7 @@ async function machine(change: (host: MemoryHost) => void = () => {}) {
   const bench = new Bench();
   const node = await bench.add('atlas');
   const { host } = node;
-  const calls = withSystemd(host);
+  const calls = masksOn(host);
   host.put(controllersFile, 'cpuset cpu io memory hugetlb pids rdma misc\n');
   change(host);
   node.capabilities = [...node.capabilities, ...(await slurmCapabilities(host))];
@@ -65,16 +51,12 @@ test('with systemd and cgroup v2, slurmd limits jobs with cgroups', async () => 
   assert.deepEqual([worker().state, worker().detail], ['ready', '']);
 });
 
-test('without systemd or a required cgroup controller, jobs are not limited, and the worker reports this', async () => {
-  const noMemory = (host: MemoryHost) => host.put(controllersFile, 'cpuset cpu io pids\n');
-  const noSystemd = (host: MemoryHost) => host.put('/proc/1/comm', 'init\n');
-  for (const change of [noMemory, noSystemd]) {
-    const { host, worker } = await machine(change);
-    assert.match(host.text('/etc/slurm/slurm.conf'), /^ProctrackType=proctrack\/linuxproc$/m);
-    assert.equal(host.text(cgroupConf), '');
-    assert.equal(worker().state, 'ready');
-    assert.match(worker().detail, /can use more memory than they requested/);
-  }
+test('without a required cgroup controller, jobs are not limited, and the worker reports this', async () => {
+  const { host, worker } = await machine(each => each.put(controllersFile, 'cpuset cpu io pids\n'));
+  assert.match(host.text('/etc/slurm/slurm.conf'), /^ProctrackType=proctrack\/linuxproc$/m);
+  assert.equal(host.text(cgroupConf), '');
+  assert.equal(worker().state, 'ready');
+  assert.match(worker().detail, /can use more memory than they requested/);
 });
 
 test("an operator's cgroup.conf is kept, but a generated file is restored after a change", async () => {
@@ -165,7 +147,6 @@ test('if a unit cannot be masked, no daemon of SLURM starts, and the report cont
   assert.ok(!host.runs('slurmctld') && !host.runs('slurmd'));
   const { bench, node: controller } = await machine();
   const standby = await bench.add('borea');
-  withSystemd(standby.host);
   refuse(standby.host);
   await bench.settle(controller);
   assert.deepEqual([controller, standby].map(states), [ready, ['standby failing', 'worker starting']]);

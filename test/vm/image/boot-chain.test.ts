@@ -6,6 +6,7 @@ import type { MemberRow } from '../../harness/agents/agent-host.ts';
 import { done, until } from '../../harness/cluster/agent-service.ts';
 import { missingForTailnetImage } from '../../harness/image/control-server.ts';
 import { chainTimeoutMs } from '../../harness/image/limits.ts';
+import type { RackMachine } from '../../harness/image/rack.ts';
 import {
   bootOnTailnet,
   failedUnits,
@@ -13,14 +14,13 @@ import {
   journalOf,
   type TailnetMachine,
 } from '../../harness/image/tailnet-machine.ts';
-import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForTailnetImage();
 const test = testUnless(missing);
 
 let booted: TailnetMachine | undefined;
-let machine: VirtualMachine;
+let machine: RackMachine;
 
 before(async () => {
   if (missing !== undefined) return;

@@ -5,9 +5,9 @@ import { after } from 'node:test';
 import { clusterctl, done, installAgents, until } from '../../harness/cluster/agent-service.ts';
 import { storageMachine } from '../../harness/image/machine-root.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
+import type { RackMachine } from '../../harness/image/rack.ts';
 import { Rack } from '../../harness/image/rack.ts';
 import { missingForImage } from '../../harness/image/requirements.ts';
-import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const timeoutMs = 1_800_000;
@@ -15,9 +15,9 @@ const test = testUnless(missingForImage(), 2 * timeoutMs);
 let rack: Rack;
 after(() => rack?.remove());
 
-const root = (machine: VirtualMachine, script: string) => done(machine, ['bash', '-ec', script], timeoutMs);
+const root = (machine: RackMachine, script: string) => done(machine, ['bash', '-ec', script], timeoutMs);
 
-async function control(machine: VirtualMachine, line: string): Promise<void> {
+async function control(machine: RackMachine, line: string): Promise<void> {
   const { exitCode, stdout, stderr } = await clusterctl(
     machine,
     `${line} --timeout 25m`.split(' '),
@@ -28,7 +28,7 @@ async function control(machine: VirtualMachine, line: string): Promise<void> {
 
 test('the standby with the older kernel takes over, and programs get no lasting errors', async t => {
   rack = await Rack.build(3, 1, (['trixie', 'bookworm', 'trixie'] as const).map(storageMachine));
-  const [a, b, c] = rack.machines as [VirtualMachine, VirtualMachine, VirtualMachine];
+  const [a, b, c] = rack.machines as [RackMachine, RackMachine, RackMachine];
   await rack.powerOn();
   // The agent starts its tasks by the path that the package has.
   for (const machine of rack.machines) await root(machine, `ln -s ${programsPath}/bin/node-agent /usr/bin`);
@@ -38,7 +38,7 @@ test('the standby with the older kernel takes over, and programs get no lasting 
     slurm: { enabled: false },
     home: { replicated: true },
   });
-  const untilTrue = (machine: VirtualMachine, script: string) =>
+  const untilTrue = (machine: RackMachine, script: string) =>
     until(
       machine,
       { what: script, timeoutMs },

@@ -7,9 +7,9 @@ import { clusterctl, done, installAgents, until, untilHealthy } from '../../harn
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { clusterTimeoutMs } from '../../harness/image/limits.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
+import type { RackMachine } from '../../harness/image/rack.ts';
 import { Rack } from '../../harness/image/rack.ts';
 import { missingForImage } from '../../harness/image/requirements.ts';
-import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForImage();
@@ -17,8 +17,8 @@ const test = testUnless(missing);
 const guide = new Guide('vm/image/nfs.test.ts');
 
 let rack: Rack;
-let member: VirtualMachine;
-let server: VirtualMachine;
+let member: RackMachine;
+let server: RackMachine;
 
 before(async () => {
   if (missing !== undefined) return;

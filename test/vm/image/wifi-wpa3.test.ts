@@ -7,6 +7,7 @@ import { installAccessPoint, networks, seatOf } from '../../harness/image/access
 import { missingForTailnetImage } from '../../harness/image/control-server.ts';
 import { writeInto } from '../../harness/image/installed.ts';
 import { chainTimeoutMs } from '../../harness/image/limits.ts';
+import type { RackMachine } from '../../harness/image/rack.ts';
 import {
   bootOnTailnet,
   failedUnits,
@@ -14,7 +15,6 @@ import {
   journalOf,
   type TailnetMachine,
 } from '../../harness/image/tailnet-machine.ts';
-import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForTailnetImage();
@@ -22,7 +22,7 @@ const test = testUnless(missing);
 const { ssid, key } = networks.wpa3;
 
 let booted: TailnetMachine | undefined;
-let machine: VirtualMachine;
+let machine: RackMachine;
 
 before(async () => {
   if (missing !== undefined) return;

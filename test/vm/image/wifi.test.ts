@@ -14,6 +14,7 @@ import {
 import { missingForTailnetImage } from '../../harness/image/control-server.ts';
 import { writeInto } from '../../harness/image/installed.ts';
 import { chainTimeoutMs, wifiTrialTimeoutMs } from '../../harness/image/limits.ts';
+import type { RackMachine } from '../../harness/image/rack.ts';
 import {
   bootOnTailnet,
   failedUnits,
@@ -21,7 +22,6 @@ import {
   journalOf,
   type TailnetMachine,
 } from '../../harness/image/tailnet-machine.ts';
-import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForTailnetImage();
@@ -32,7 +32,7 @@ const settingsFile = '/etc/clusteros/wifi.env';
 const first = `WIFI_COUNTRY=DE\nWIFI_SSID=${wpa2.ssid}\nWIFI_KEY=${wpa2.key}\n`;
 
 let booted: TailnetMachine | undefined;
-let machine: VirtualMachine;
+let machine: RackMachine;
 
 before(async () => {
   if (missing !== undefined) return;

@@ -1,13 +1,12 @@
-// Runs k3s as a service. With systemd, k3s runs as our own unit, or as an operator's unit with our drop-in. Without systemd, k3s is a
-// background process that outlives the ClusterOS agent. The agent does not wait for the unit to start, because the wait would never end if
-// k3s had a bad token (k3s, install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an
-// exit, because a restart does not fix every failure.
+// Runs k3s as our own systemd unit, or as an operator's unit with our drop-in. The agent does not wait for the unit to start, because the
+// wait would never end if k3s had a bad token (k3s, install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to
+// restart k3s after an exit, because a restart does not fix every failure.
 import { dirname } from 'node:path';
-import { logEnd, textOf, textOrEmpty } from '../../../host/file-text.ts';
+import { textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host, Outcome } from '../../../host/host.ts';
-import { daemonAppearTimeoutMs, outputBytesMax, systemdReloadTimeoutMs } from '../../../host/limits.ts';
+import { outputBytesMax, systemdReloadTimeoutMs } from '../../../host/limits.ts';
 import { evictUsers } from '../../../host/port-holders.ts';
-import { hasSystemd, runInUnit } from '../../../host/systemd.ts';
+import { runInUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
@@ -18,8 +17,6 @@ export type Kind = 'server' | 'agent';
 
 export const unitOf = (kind: Kind) => (kind === 'server' ? 'k3s' : 'k3s-agent');
 const mark = '# Written by ClusterOS.';
-const pidFile = (kind: Kind) => `/run/clusteros/k3s-${kind}.pid`;
-const logFile = (kind: Kind) => `/var/log/clusteros/k3s-${kind}.log`;
 /**
  * This file exists only while the agent allows k3s to run. The unit does not start without the file, so even an enabled unit cannot start
  * before the agent at boot.
@@ -28,11 +25,8 @@ const leaveFile = (kind: Kind) => `/run/clusteros/k3s-${kind}.may-start`;
 const unitFile = (kind: Kind) => `/etc/systemd/system/${unitOf(kind)}.service`;
 const dropInFile = (kind: Kind) => `${unitFile(kind)}.d/10-clusteros.conf`;
 
-const pidOf = (host: Host, kind: Kind) => host.runningPid(pidFile(kind), `k3s-${kind}`);
-
 /** True if k3s is running as `kind`, regardless of how it was started. */
 export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
-  if (!(await hasSystemd(host))) return (await pidOf(host, kind)) !== undefined;
   return ['active', 'activating', 'reloading', 'deactivating'].includes(
     await propertyOf(host, kind, 'ActiveState'),
   );
@@ -40,10 +34,6 @@ export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
 
 /** The k3s log since the last start, newest line last; empty when there is no log. */
 export async function logOf(host: Host, kind: Kind): Promise<string> {
-  if (!(await hasSystemd(host))) {
-    const lines = (await logEnd(host, logFile(kind))).trimEnd().split('\n');
-    return lines.slice(-logTailLines).join('\n');
-  }
   const invocation = await propertyOf(host, kind, 'InvocationID');
   if (invocation === '') return '';
   const asked = [`_SYSTEMD_INVOCATION_ID=${invocation}`, `--lines=${logTailLines}`, '--output=cat'];
@@ -78,8 +68,7 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   await enableImageSync(host);
   await host.ensureFolder('/run/clusteros', { mode: 0o755 });
   await evictUsers(host, [apiPort, ...etcdPorts, kubeletPort, ...localPorts]);
-  if (await hasSystemd(host)) await startUnit(host, kind, program);
-  else await startProcess(host, kind, program);
+  await startUnit(host, kind, program);
 }
 
 /** Writes our drop-in, and the unit itself unless the operator has provided one. */
@@ -138,31 +127,13 @@ ExecStartPre=-/sbin/modprobe overlay
 ExecStart=${program} ${kind}
 `;
 
-async function startProcess(host: Host, kind: Kind, program: string): Promise<void> {
-  await host.ensureFolder('/var/log/clusteros', { mode: 0o750 });
-  // Rotate the log, so that it contains only lines from this run.
-  await host.rename(logFile(kind), `${logFile(kind)}.before`);
-  const places = ['--make-pidfile', '--pidfile', pidFile(kind), '--output', logFile(kind)];
-  const args = ['--start', '--background', ...places, '--startas', program, '--', kind];
-  await commanded(host, 'start-stop-daemon', args);
-  // Wait for k3s to change its process name; until then, it appears not to be running.
-  await waitUntil(host, { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs }, () =>
-    isRunning(host, kind),
-  );
-}
-
 /**
  * Stops k3s, but not its containers. Resolves when k3s has stopped.
  * @throws ServiceError when it does not stop in time
  */
 export async function stopK3s(host: Host, kind: Kind): Promise<void> {
-  if (await hasSystemd(host)) {
-    await host.removeFile(leaveFile(kind));
-    await systemctl(host, 'stop', '--no-block', `${unitOf(kind)}.service`);
-  } else {
-    const pid = await pidOf(host, kind);
-    if (pid !== undefined) await host.signal(pid, 'SIGTERM');
-  }
+  await host.removeFile(leaveFile(kind));
+  await systemctl(host, 'stop', '--no-block', `${unitOf(kind)}.service`);
   const limits = { timeoutMs: stopTimeoutMs, pollMs: stopPollMs };
   if (await waitUntil(host, limits, async () => !(await isRunning(host, kind)))) return;
   const detail = `k3s ${kind} did not stop in time: check whether its disk is responding`;
@@ -173,9 +144,8 @@ export async function stopK3s(host: Host, kind: Kind): Promise<void> {
 export async function stopWithContainers(host: Host, kind: Kind): Promise<void> {
   await stopK3s(host, kind);
   // Containers run in a separate slice, and keep running when k3s stops (kubernetes.io, cgroup v2).
-  if (await hasSystemd(host))
-    for (const each of [`${unitOf(kind)}.service`, 'kubepods.slice'])
-      await systemctl(host, 'kill', '--kill-who=all', '--signal=SIGKILL', each);
+  for (const each of [`${unitOf(kind)}.service`, 'kubepods.slice'])
+    await systemctl(host, 'kill', '--kill-who=all', '--signal=SIGKILL', each);
   const killAll = await host.which('k3s-killall.sh');
   if (killAll !== undefined) await runFreely(host, 'killall', [killAll], stopTimeoutMs);
 }
@@ -190,7 +160,6 @@ export async function runFreely(
   [program = '', ...args]: readonly string[],
   timeoutMs: number,
 ): Promise<Outcome> {
-  if (!(await hasSystemd(host))) return host.run(program, args, { timeoutMs });
   const logFile = `/run/clusteros-k3s-${name}.log`;
   await host.writeFile(logFile, '', { mode: 0o600 });
   const unit = {
@@ -210,7 +179,6 @@ export async function runFreely(
 export async function forgetUnit(host: Host, kind: Kind): Promise<void> {
   if ((await textOrEmpty(host, unitFile(kind))).startsWith(mark)) await host.removeFile(unitFile(kind));
   await host.removeFile(dropInFile(kind));
-  if (!(await hasSystemd(host))) return;
   // rmdir leaves a folder that has drop-ins of the machine's owner.
   await host.run('rmdir', [`${unitFile(kind)}.d`], { timeoutMs: commandTimeoutMs });
   await host.run('systemctl', ['daemon-reload'], { timeoutMs: systemdReloadTimeoutMs });

@@ -2,10 +2,9 @@
 // running: a second slurmctld would find the first one by its PID file and kill it.
 import { logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
-import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../../host/limits.ts';
+import { commandTimeoutMs, daemonAppearTimeoutMs } from '../../../host/limits.ts';
 import { evictUsers } from '../../../host/port-holders.ts';
-import { readScript, withVariables } from '../../../host/scripts.ts';
-import { agentUnit, controlPlane, hasSystemd, inUnit } from '../../../host/systemd.ts';
+import { agentUnit, controlPlane, inUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { errorFrom } from '../errors.ts';
@@ -106,22 +105,20 @@ export async function startDaemon(
 ): Promise<void> {
   const { program, log, ports = [] } = daemon;
   const isRunning = async () => (await pidOf(host, daemon)) !== undefined;
-  if (await hasSystemd(host)) await awaitEarlierStart(host, daemon);
+  await awaitEarlierStart(host, daemon);
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
   const logLength = await sizeOf(host, log);
   // systemd keeps the daemon's previous unit as long as job steps are running in it, so each start needs a new unit name.
   const [uptimeS = ''] = (await textOrEmpty(host, '/proc/uptime')).split(' ');
-  const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
-  const errorFile = `/run/clusteros-${program}.stderr`;
-  const [launcher, ...args] =
-    unit === undefined ? inSession(errorFile, command) : inOwnUnit(unit, command, isProtected);
+  const unit = `clusteros-${program}-${uptimeS.replace('.', '')}`;
+  const [launcher, ...args] = inOwnUnit(unit, command, isProtected);
   await evictUsers(host, ports);
   const { exitCode, stderr } = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
   if (exitCode === 0 && (await waitUntil(host, times, isRunning))) return;
   const logged = await logEnd(host, log, logLength);
-  const printed = unit === undefined ? await textOrEmpty(host, errorFile) : await journalOf(host, unit);
+  const printed = await journalOf(host, unit);
   throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || stderr);
 }
 
@@ -166,14 +163,6 @@ function inOwnUnit(unit: string, command: Command, isProtected: boolean): Comman
 async function journalOf(host: Host, unit: string): Promise<string> {
   const args = [`--unit=${unit}`, `--lines=${logTailLines}`, '--output=cat', '--quiet', '--no-pager'];
   return (await host.run('journalctl', args, { timeoutMs: commandTimeoutMs })).stdout;
-}
-
-/** The command that runs a daemon in its own session, and saves the beginning of its standard error in `errorFile`. */
-function inSession(errorFile: string, command: Command): Command {
-  const script = withVariables(readScript(new URL('./in-session.sh', import.meta.url)), {
-    bytes_max: outputBytesMax,
-  });
-  return ['setsid', '--fork', 'bash', '-c', script, errorFile, ...command];
 }
 
 /** Waits until `answers` returns true. @throws ServiceError with the reason when the daemon has exited or does not respond in time */

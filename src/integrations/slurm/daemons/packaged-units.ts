@@ -3,7 +3,6 @@
 // outdated queue.
 import type { Host } from '../../../host/host.ts';
 import { systemdReloadTimeoutMs } from '../../../host/limits.ts';
-import { hasSystemd } from '../../../host/systemd.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 
 const units: readonly string[] = ['slurmctld.service', 'slurmd.service', 'munge.service'];
@@ -15,7 +14,6 @@ export const accountingUnits: readonly string[] = ['slurmdbd.service'];
  * @throws ServiceError `unit-not-masked` when systemd cannot mask a unit
  */
 export async function maskUnits(host: Host, which: readonly string[] = units): Promise<void> {
-  if (!(await hasSystemd(host))) return;
   const fileOf = (unit: string) => `/etc/systemd/system/${unit}`;
   // A masked unit is a link to /dev/null, which reads as an empty file.
   const contents = await Promise.all(which.map(unit => host.readFile(fileOf(unit))));
@@ -32,7 +30,6 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
 
 /** Allows systemd to start the packaged units again. */
 export async function unmaskUnits(host: Host, which: readonly string[] = units): Promise<void> {
-  if (!(await hasSystemd(host))) return;
   // Ignore errors: they do not affect the rest of the clean-up.
   await host.run('systemctl', ['unmask', ...which], { timeoutMs: systemdReloadTimeoutMs });
 }

@@ -1,4 +1,4 @@
-// Tests why a disk is refused, which disk is selected, and which confirmation is needed, on machines that loop-disk.test.ts cannot create.
+// Tests why a disk is refused, which disk is selected, and which confirmation is needed, on machines that test/faults/boot cannot create.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { devicesFrom } from '../../../../src/boot/disks/devices.ts';

@@ -115,7 +115,7 @@ export class K3sBench {
 
   /** Number of times k3s was started on the machine. */
   starts({ machine }: Node): number {
-    return machine.host.commands.filter(each => each.startsWith('start-stop-daemon')).length;
+    return machine.host.commands.filter(each => each.startsWith('systemctl start --no-block k3s')).length;
   }
 
   /** Replaces the server token, like "clusterctl service rotate-key". */

@@ -1,8 +1,10 @@
 // A fake k3s process, with the files that it reads and writes, its requests to other servers, and its log.
+
 import { createHash } from 'node:crypto';
 import { parse } from 'yaml';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
 import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
+import { logOf } from './memory-unit.ts';
 
 export interface Life {
   readonly kind: 'server' | 'agent';
@@ -233,7 +235,7 @@ const fatal = (why: string): Words => ({ line: `level=fatal msg="${why}"`, ends:
 function say({ host }: MemoryMachine, life: Life, line: string): void {
   if (life.said === line) return;
   life.said = line;
-  const log = `/var/log/clusteros/k3s-${life.kind}.log`;
+  const log = logOf(life.kind);
   host.put(log, `${host.text(log)}time="2026-11-27T06:00:00Z" ${line}\n`);
 }
 

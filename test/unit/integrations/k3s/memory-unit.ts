@@ -2,20 +2,18 @@
 import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
 
 const kindOf = (unit: string) => (unit.startsWith('k3s-agent') ? 'agent' : 'server');
-const logOf = (kind: string) => `/var/log/clusteros/k3s-${kind}.log`;
+/** The file that stands for the journal of the unit's last run. */
+export const logOf = (kind: string) => `/var/log/journal/k3s-${kind}`;
 
 const dropInOf = (unit: string) => `/etc/systemd/system/${unit}.d/10-clusteros.conf`;
 const leave = (kind: string) => `/run/clusteros/k3s-${kind}.may-start`;
 
-/** Installs the fakes. Returns the list of systemctl calls, to which later calls are added. */
-export function withK3sUnits(world: MemoryK3s, machine: MemoryMachine): string[] {
+export function addK3sUnits(world: MemoryK3s, machine: MemoryMachine): void {
   const { host } = machine;
-  const calls: string[] = [];
+  const [systemctl, journalctl] = [host.programs.get('systemctl'), host.programs.get('journalctl')];
   let invocations = 0;
-  host.put('/proc/1/comm', 'systemd\n');
-  host.programs.delete('start-stop-daemon');
-  host.programs.set('systemctl', args => {
-    calls.push(args.join(' '));
+  host.programs.set('systemctl', (args, ...rest) => {
+    if (!args.some(each => each.startsWith('k3s'))) return systemctl?.(args, ...rest) ?? {};
     world.advance();
     const [verb = ''] = args;
     const kind = kindOf(args.find(each => each.endsWith('.service')) ?? '');
@@ -48,20 +46,10 @@ export function withK3sUnits(world: MemoryK3s, machine: MemoryMachine): string[]
         return {};
     }
   });
-  host.programs.set('systemd-run', args => {
-    calls.push(`systemd-run ${args.join(' ')}`);
-    const [path = '', ...rest] = args.slice(args.indexOf('--') + 1);
-    const program = host.programs.get(path.split('/').at(-1) ?? '');
-    const { exitCode = 0, stdout = '', stderr = '' } = program?.(rest, host, '') ?? { exitCode: 127 };
-    host.put(/=append:(\S+)/.exec(args.join(' '))?.[1] ?? '', `${stdout}${stderr}`);
-    return exitCode === 0
-      ? {}
-      : { exitCode: 1, stderr: 'Job failed because the control process exited with error code.' };
-  });
-  host.programs.set('journalctl', args => {
+  host.programs.set('journalctl', (args, ...rest) => {
+    const kind = /^_SYSTEMD_INVOCATION_ID=(\w+)-/.exec(args[0] ?? '')?.[1];
+    if (kind === undefined) return journalctl?.(args, ...rest) ?? {};
     world.advance();
-    const invocation = args.find(each => each.startsWith('_SYSTEMD_INVOCATION_ID='))?.split('=')[1] ?? '';
-    return { stdout: host.text(logOf(invocation.split('-')[0] ?? '')) };
+    return { stdout: host.text(logOf(kind)) };
   });
-  return calls;
 }

@@ -22,7 +22,8 @@ test('in a healthy cluster, no pass starts, stops or writes anything', async () 
   assert.deepEqual(bench.k3s.kube.changes, []);
   assert.equal(bench.log.index, index);
   for (const { machine } of bench.nodes)
-    for (const command of machine.host.commands) assert.match(command, /^ip -oneline address show/);
+    for (const command of machine.host.commands)
+      assert.match(command, /^(ip -oneline address|systemctl) show/);
 });
 
 test('a k3s that dies is restarted on every machine', async () => {

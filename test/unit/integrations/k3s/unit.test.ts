@@ -3,25 +3,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { K3sBench, type Node } from './bench.ts';
-import { withK3sUnits } from './memory-unit.ts';
 
 const own = '/etc/systemd/system/k3s.service';
 
-async function withUnits(
-  names: readonly string[],
-): Promise<{ bench: K3sBench; nodes: Node[]; calls: string[][] }> {
+/** `calls` has the commands that each machine has run. */
+async function withUnits(names: readonly string[]) {
   const bench = new K3sBench();
   const nodes: Node[] = [];
-  const calls: string[][] = [];
-  for (const name of names) {
-    const node = await bench.add(name);
-    nodes.push(node);
-    calls.push(withK3sUnits(bench.k3s, node.machine));
-  }
-  return { bench, nodes, calls };
+  for (const name of names) nodes.push(await bench.add(name));
+  return { bench, nodes, calls: nodes.map(({ machine }) => machine.host.commands) };
 }
 
-test('four machines with systemd become three servers and an agent', async () => {
+test('four machines become three servers and an agent', async () => {
   const { bench, nodes, calls } = await withUnits(['atlas', 'borea', 'ceres', 'doris']);
   await bench.settle();
   assert.equal(bench.readyNodes().length, 4);
@@ -35,7 +28,7 @@ test('four machines with systemd become three servers and an agent', async () =>
   ])
     assert.ok(unit.includes(`${line}\n`), line);
   assert.match(atlas?.machine.host.text(`${own}.d/10-clusteros.conf`) ?? '', /^Restart=no$/m);
-  for (const call of calls.flat().filter(each => /^(start|stop)/.test(each)))
+  for (const call of calls.flat().filter(each => /^systemctl (start|stop)/.test(each)))
     assert.match(call, / --no-block /);
   bench.k3s.kill(nodes[3]?.machine ?? assert.fail());
   await bench.settle();
@@ -80,7 +73,7 @@ test('a removed machine keeps no unit from ClusterOS', async () => {
     [...borea.machine.host.files.keys()].filter(path => path.startsWith('/etc/systemd/')),
     [],
   );
-  assert.ok(calls[1]?.includes('daemon-reload'));
+  assert.ok(calls[1]?.includes('systemctl daemon-reload'));
 });
 
 test("an operator's enabled unit does not start k3s at boot, because only the agent may start it", async () => {
@@ -106,7 +99,7 @@ test("containers end when a node loses its role, and commands that the agent's u
   borea.machine.host.programs.set('k3s-killall.sh', () => ({}));
   await borea.k3s.withdraw(borea.machine.host);
   const own = calls[1] ?? [];
-  assert.ok(own.includes('kill --kill-who=all --signal=SIGKILL kubepods.slice'));
+  assert.ok(own.includes('systemctl kill --kill-who=all --signal=SIGKILL kubepods.slice'));
   assert.ok(
     own.some(each => /^systemd-run .*--unit=clusteros-k3s-killall .*-- \S+k3s-killall\.sh$/.test(each)),
   );

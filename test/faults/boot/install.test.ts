@@ -15,7 +15,7 @@ import {
   rmdirSync,
 } from 'node:fs';
 import { test } from 'node:test';
-import { canary, LoopDisk, missingForLoop } from './loop-disk.ts';
+import { canary, LoopDisk, missingForLoop } from '../../unit/boot/install/loop-disk.ts';
 
 const missing = missingForLoop();
 const options = missing === undefined ? {} : { skip: missing };

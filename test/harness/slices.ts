@@ -1,0 +1,23 @@
+// Divides test/faults into slices of about ten minutes, of which each CI run takes one.
+import { createHash } from 'node:crypto';
+
+const sliceSeconds = 600;
+
+/**
+ * Packs the files into as few slices as first-fit decreasing finds. A file that takes longer than a slice is one by itself.
+ * @param seconds how long each file takes on two idle cores
+ */
+export function slicesOf(seconds: Readonly<Record<string, number>>): readonly (readonly string[])[] {
+  const slices: { readonly files: string[]; seconds: number }[] = [];
+  for (const [file, takes] of Object.entries(seconds).sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))) {
+    const slice = slices.find(each => each.seconds + takes <= sliceSeconds);
+    slice?.files.push(file);
+    if (slice) slice.seconds += takes;
+    else slices.push({ files: [file], seconds: takes });
+  }
+  return slices.map(({ files }) => files.sort());
+}
+
+/** Returns the index of the slice that a commit gets, given its full ID. */
+export const turnOf = (commit: string, count: number): number =>
+  createHash('sha256').update(commit).digest().readUInt32BE() % count;

@@ -1,0 +1,20 @@
+// Tests how test/faults is divided for CI.
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { test } from 'node:test';
+import seconds from '../../faults/seconds.json' with { type: 'json' };
+import { slicesOf, turnOf } from '../../harness/slices.ts';
+
+test('each file is in one slice, and only a single file makes a slice longer than ten minutes', () => {
+  assert.deepEqual(slicesOf({ a: 100, b: 700, c: 350, d: 300, e: 250 }), [['b'], ['c', 'e'], ['a', 'd']]);
+});
+
+test('every slice gets its turn', () => {
+  const turns = new Set(Array.from({ length: 500 }, (_, commit) => turnOf(String(commit), 40)));
+  assert.equal(turns.size, 40);
+});
+
+test('test/faults/seconds.json names only files that exist', () => {
+  const isGone = (file: string) => !existsSync(`${import.meta.dirname}/../../faults/${file}.test.ts`);
+  assert.deepEqual(Object.keys(seconds).filter(isGone), []);
+});
