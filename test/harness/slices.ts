@@ -5,7 +5,7 @@ const sliceSeconds = 600;
 
 /**
  * Packs the files into as few slices as first-fit decreasing finds. A file that takes longer than a slice is one by itself.
- * @param seconds how long each file takes on two idle cores
+ * @param seconds how long each file has taken on two cores
  */
 export function slicesOf(seconds: Readonly<Record<string, number>>): readonly (readonly string[])[] {
   const slices: { readonly files: string[]; seconds: number }[] = [];

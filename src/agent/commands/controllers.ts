@@ -76,12 +76,16 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
 }
 
 /** What remains of a controller without root or without systemd: as the leader, it still decides for the other members. */
-const withoutMachine = ({ facts: _facts, resume: _resume, ...controller }: Controller): Controller => ({
+const withoutMachine = ({
+  facts: _facts,
+  resume: _resume,
+  withdraw: _withdraw,
+  ...controller
+}: Controller): Controller => ({
   ...controller,
   roleGroups: [],
   requests: {},
   capabilities: async () => [],
-  withdraw: async () => '',
 });
 
 /** Returns the controllers that are not disabled. @throws StartError if a required integration is not installed */

@@ -98,7 +98,7 @@ test('voters that need two seconds per write elect a leader, and status names th
   );
   t.diagnostic(`a new leader after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`);
   await until(other, { what: 'status to report the disks' }, async () =>
-    /the disk of node-. is slow/.test((await other.run(['clusterctl', 'status'])).stdout),
+    /the disk of node-.+ is slow/.test((await other.run(['clusterctl', 'status'])).stdout),
   );
   for (const host of lab.hosts) await slowDisk(host, 0);
   await untilSettled(lab);
