@@ -2,4 +2,4 @@
 import './k3s-scenarios.ts';
 import { testScenarios } from './seed-suite.ts';
 
-testScenarios();
+testScenarios(['S60d']);

@@ -297,8 +297,14 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'a stuck stream is never replaced',
       caughtBy: 'S17c',
-      from: 'stalls < stallsMax || !record',
+      from: 'stalls === 0 || !record',
       to: 'stalls >= 0 || !record',
+    },
+    {
+      name: 'a link that was down is probed again only seconds later',
+      caughtBy: 'S17d',
+      from: 'if (node.prober.isDown(id))',
+      to: 'if (false)',
     },
   ],
   'src/membership/updates.ts': [

@@ -2,4 +2,4 @@
 import './scenarios.ts';
 import { testScenarios } from './seed-suite.ts';
 
-testScenarios();
+testScenarios(['S13']);

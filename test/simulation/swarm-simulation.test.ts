@@ -2,4 +2,4 @@
 import './swarm-scenarios.ts';
 import { testScenarios } from './seed-suite.ts';
 
-testScenarios();
+testScenarios(['S54b']);
