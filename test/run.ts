@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import faultSeconds from './faults/seconds.json' with { type: 'json' };
 import { packageFile } from './harness/cluster/installed-package.ts';
@@ -186,10 +187,12 @@ async function prepareArea(area: string): Promise<void> {
 const simulationsAtOnce = 3;
 
 async function runQuickTests(): Promise<void> {
-  staticChecks();
   process.env.TEST_SEEDS ??= '1';
   // The simulator runs at the lowest priority, and uses the processors while the other tests are waiting.
   const finishSimulation = startFiles('simulation', filesIn('simulation'), simulationsAtOnce);
+  // The checks block this process, so let it start the first files now.
+  await sleep(500);
+  staticChecks();
   const finishDemo = startFiles('one cluster', ['test/faults/operations/demo.test.ts'], 1);
   await startFiles('unit', filesIn('unit'), 2)();
   await finishDemo();

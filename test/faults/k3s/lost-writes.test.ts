@@ -4,26 +4,26 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { LogEnd } from '../../../src/integrations/k3s/datastore/etcd-log.ts';
+import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { joinToken, killK3s, startByHand, untilNodes } from '../../harness/k3s/k3s-by-hand.ts';
-import { k3sPath } from '../../harness/k3s/k3s-cluster.ts';
+import { startK3sLab } from '../../harness/k3s/k3s-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { Lab } from '../../harness/lab/lab.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
 import { must } from '../../harness/lab/machine.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const trials = Number(process.env.TRIALS ?? 3);
-const test = testUnless(missingForK3s(), 600_000 + trials * 300_000);
+const test = testUnless(missingForServices() ?? missingForK3s(), 600_000 + trials * 300_000);
 const program = fileURLToPath(new URL('../../harness/fixtures/etcd-writer.ts', import.meta.url));
-const env = { PATH: k3sPath };
 const database = '/var/lib/rancher/k3s/server/db';
 const secret = 'secret-of-the-lab';
 let lab: Lab | undefined;
 after(() => lab?.stop());
 
 async function run(host: Host, argv: readonly string[]): Promise<string> {
-  return (await must(host, argv, { env, timeoutMs: 240_000 })).trim();
+  return (await must(host, argv, { timeoutMs: 240_000 })).trim();
 }
 
 /**
@@ -31,7 +31,7 @@ async function run(host: Host, argv: readonly string[]): Promise<string> {
  * number that etcd has acknowledged.
  */
 async function writeAndDie(hosts: readonly Host[], key: string): Promise<number> {
-  const writer = await (hosts[0] as Host).spawn([process.execPath, program, 'write', key], { env });
+  const writer = await (hosts[0] as Host).spawn([process.execPath, program, 'write', key]);
   await waitFor(() => writer.stdout.length > 50 || undefined, { what: 'fifty writes', timeoutMs: 60_000 });
   const order = hosts.toSorted(() => Math.random() - 0.5);
   for (const host of order) {
@@ -59,7 +59,7 @@ async function keptBy(host: Host, key: string): Promise<number> {
 const isNewer = (a: LogEnd, b: LogEnd) => a.term > b.term || (a.term === b.term && a.index > b.index);
 
 test(`in ${trials} trials, the newest remaining datastore contains every acknowledged write`, async t => {
-  lab = await Lab.start({ hosts: 3 });
+  lab = await startK3sLab(3);
   const [first, ...others] = lab.hosts as [Host, Host, Host];
   await startByHand(first, 'server', { token: secret });
   await untilNodes(first, 1);

@@ -9,7 +9,7 @@ import { k3sPath } from './k3s-cluster.ts';
 const log = '/var/log/k3s.log';
 const tokenFile = '/etc/rancher/k3s/token';
 const startTimeoutMs = 300_000;
-const env = { PATH: k3sPath };
+const envOf = ({ hasSystemd }: Host) => (hasSystemd ? {} : { PATH: k3sPath });
 
 export interface ByHand {
   readonly token: string;
@@ -37,7 +37,7 @@ export async function startByHand(
   };
   host.writeFile(tokenFile, token, { mode: 0o600 });
   host.writeFile(files.config, stringify(values), { mode: 0o600 });
-  return host.spawn(['bash', '-c', `exec k3s ${kind} > ${log} 2>&1`], { env });
+  return host.spawn(['bash', '-c', `exec k3s ${kind} > ${log} 2>&1`], { env: envOf(host) });
 }
 
 /** Waits until `server` reports exactly `count` ready nodes. */
@@ -45,7 +45,7 @@ export function untilNodes(server: Host, count: number): Promise<true> {
   return waitFor(
     async () => {
       const argv = ['k3s', 'kubectl', 'get', 'nodes', '--no-headers'];
-      const { stdout } = await server.run(argv, { env, timeoutMs: 60_000 });
+      const { stdout } = await server.run(argv, { env: envOf(server), timeoutMs: 60_000 });
       return (stdout.match(/ Ready /g)?.length ?? 0) === count || undefined;
     },
     { what: `${count} nodes to be ready`, timeoutMs: startTimeoutMs },

@@ -1,7 +1,7 @@
 // Creates lab clusters with the real k3s and simulated containers (see test/harness/k3s), and inspects them with clusterctl and kubectl.
 import assert from 'node:assert/strict';
 import type { AgentOptions } from '../agents/agent-host.ts';
-import { ServiceCluster } from '../agents/service-cluster.ts';
+import { ServiceCluster, startServiceLab } from '../agents/service-cluster.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
@@ -10,7 +10,7 @@ import { waitFor } from '../wait-for.ts';
 import { isBuilt, labFolder } from './build.ts';
 import { k3sLauncher } from './package.ts';
 
-/** The PATH for a k3s that a test starts by hand. */
+/** The PATH with k3s for a host without systemd. */
 export const k3sPath = `${isBuilt() ? labFolder() : ''}:${environment.PATH}`;
 
 export interface Part {
@@ -35,10 +35,8 @@ export class K3sCluster extends ServiceCluster {
     super(settings);
   }
 
-  protected override async newLab(hosts: number): Promise<Lab> {
-    const lab = await super.newLab(hosts);
-    await Promise.all(lab.hosts.map(equip));
-    return lab;
+  protected override newLab(hosts: number): Promise<Lab> {
+    return startK3sLab(hosts);
   }
 
   override async reinstall(name: string): Promise<Host> {
@@ -53,6 +51,13 @@ export class K3sCluster extends ServiceCluster {
     await equip(this.lab.host(name));
     await this.restart(name);
   }
+}
+
+/** Boots hosts with systemd, the package and k3s. */
+export async function startK3sLab(hosts: number): Promise<Lab> {
+  const lab = await startServiceLab({ hosts });
+  await Promise.all(lab.hosts.map(equip));
+  return lab;
 }
 
 async function equip(host: Host): Promise<void> {
@@ -108,7 +113,6 @@ export interface Node {
 export async function kubectl(host: Host, args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await host.run(['k3s', 'kubectl', ...args], {
     timeoutMs: 60_000,
-    env: { PATH: k3sPath },
   });
   assert.equal(exitCode, 0, `kubectl ${args.join(' ')}: ${stderr}`);
   return stdout;

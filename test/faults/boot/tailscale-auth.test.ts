@@ -5,10 +5,10 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { waitFor } from '../../harness/wait-for.ts';
-import { device } from '../integrations/tailscale/fake-tailscaled.ts';
-import { onBench, staticKey } from './bench.ts';
-import { client, complaint, goodToken, mintedKey } from './fake-api.ts';
-import { permanent, temporary, withKey } from './sign-in-errors.ts';
+import { onBench, staticKey } from '../../unit/boot/bench.ts';
+import { client, complaint, goodToken, mintedKey } from '../../unit/boot/fake-api.ts';
+import { permanent, temporary, withKey } from '../../unit/boot/sign-in-errors.ts';
+import { device } from '../../unit/integrations/tailscale/fake-tailscaled.ts';
 
 // Run several tests at once, because they mostly wait for retries and for processes to start.
 describe('tailscale-auth', { concurrency: 3 }, () => {
@@ -225,7 +225,7 @@ function startupTests(): void {
   onBench('tailscale-auth waits until tailscaled has started', async bench => {
     bench.settings(withKey);
     await bench.tailscaled.stop();
-    bench.env.NODE_OPTIONS = `--import=${import.meta.resolve('./report-socket-errors.ts')}`;
+    bench.env.NODE_OPTIONS = `--import=${import.meta.resolve('../../unit/boot/report-socket-errors.ts')}`;
     const run = bench.auth();
     let stderr = '';
     bench.child?.stderr?.on('data', text => (stderr += text));

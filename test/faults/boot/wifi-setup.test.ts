@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { isInstalled } from '../../harness/lab/requirements.ts';
 import { waitFor } from '../../harness/wait-for.ts';
-import { device, FakeTailscaled } from '../integrations/tailscale/fake-tailscaled.ts';
-import { start } from './program.ts';
+import { start } from '../../unit/boot/program.ts';
+import { device, FakeTailscaled } from '../../unit/integrations/tailscale/fake-tailscaled.ts';
 
 const settingsFor = (ssid: string) => `WIFI_SSID=${ssid}\nWIFI_KEY=canary-${ssid}\n`;
 
