@@ -39,7 +39,7 @@ export class Cluster extends AgentGroup {
     await cluster.#start(seed, []);
     await cluster.#untilListening();
     for (const spec of others) await cluster.#start(spec, [seed.ip]);
-    await cluster.untilAllSeeAll();
+    await cluster.untilSeen(cluster.agents);
     await cluster.wait(settleMs);
     return cluster;
   }
@@ -72,20 +72,16 @@ export class Cluster extends AgentGroup {
     );
   }
 
-  /** Returns the time at which the last agent saw all others; undefined if not all running agents see each other. */
-  allSeeAll(): number | undefined {
-    const { agents } = this;
-    return latest(
-      agents.flatMap(one => agents.filter(other => other !== one).map(other => one.seesSince(other))),
-    );
-  }
-
-  /** @throws Error if the agents do not all see each other in time */
-  async untilAllSeeAll(): Promise<void> {
+  /** Waits until all others see these agents. A restarted one does not log the members that it knows already. @throws Error if they do not */
+  async untilSeen(some: readonly WatchedAgent[]): Promise<void> {
     await this.#untilListening();
-    if ((await this.until(() => this.allSeeAll(), formTimeoutMs)) === undefined)
+    const seenAtMs = () =>
+      latest(
+        some.flatMap(one => this.agents.filter(other => other !== one).map(other => other.seesSince(one))),
+      );
+    if ((await this.until(seenAtMs, formTimeoutMs)) === undefined)
       throw new Error(
-        `the agents of ${this.#contender.name} did not all see each other within ${formTimeoutMs} ms`,
+        `the agents of ${this.#contender.name} did not see each other within ${formTimeoutMs} ms`,
       );
   }
 

@@ -20,8 +20,7 @@ export async function killMembers(cluster: Cluster, runs: number): Promise<strin
       `run ${run}: all others mark ${victim.name} as failed after ${single(noticed.at(-1), seconds)}`,
     );
     await victim.child.exited;
-    await cluster.restart(victim.spec);
-    await cluster.untilAllSeeAll();
+    await cluster.untilSeen([await cluster.restart(victim.spec)]);
     await cluster.wait(cooldownMs);
   }
   return summary(noticed, seconds, detectionTimeoutMs);
