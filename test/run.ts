@@ -161,6 +161,8 @@ async function compileK3sFor(area: string): Promise<void> {
   outOfTime.add(area);
 }
 
+const needsOlderK3s = areas.k3s?.includes('test/faults/k3s/rolling-upgrade.test.ts');
+
 /** What an area needs to have built. Tests that lack a requirement say so themselves. */
 async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
@@ -172,7 +174,7 @@ async function prepareArea(area: string): Promise<void> {
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
   if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', () => compileK3sFor(area));
   if (area === 'k3s' && missingForBuild() === '')
-    for (const version of [k3sVersion, olderK3sVersion])
+    for (const version of [k3sVersion, ...(needsOlderK3s ? [olderK3sVersion] : [])])
       await prepare(`compile k3s ${version}, unless it is cached`, () => buildK3s(console.log, version));
   if (['kubernetes', 'k3s'].includes(area) && missingRealK3s() === undefined)
     await prepare('pack k3s with real containers, unless it is cached', () => buildRelease(console.log));
