@@ -26,6 +26,7 @@ test('a batch job without its script is requeued after two minutes, or cancelled
     '4 4 1 1 T borea None',
     '5 5 1 1 T atlas Prolog',
     '6 6 1 1 T atlas None',
+    '8 7+1 1 1 T atlas None',
   );
   host.put('/var/spool/slurmd/atlas_6.4294967291', '');
   for (const seconds of [0, 110]) assert.deepEqual(await passAt(seconds), []);

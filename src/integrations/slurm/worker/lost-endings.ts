@@ -39,7 +39,9 @@ async function jobsWithoutScript(host: Host, node: string) {
   const lines = await squeue(host, '--nodelist', node, '--states', 'running', '--Format', format);
   return lines.split('\n').flatMap(line => {
     const [id = '', name = '', batchFlag, requeue, start, batchHost, reason] = line.trim().split(/ +/);
-    return batchFlag !== '0' && batchHost === node && reason !== 'Prolog' && lacksScript(id)
+    // Only the first component of a heterogeneous job, such as 7+0, has the script.
+    const hasScriptHere = batchFlag !== '0' && batchHost === node && !/\+[1-9]/.test(name);
+    return hasScriptHere && reason !== 'Prolog' && lacksScript(id)
       ? [{ name, run: `${id} ${start}`, mayRequeue: requeue === '1' }]
       : [];
   });
