@@ -1,5 +1,6 @@
 // `node-agent withdraw`: stops the cluster's services on this machine and removes their settings, without a running agent.
 import { realHost } from '../../host/host.ts';
+import { hasSystemd } from '../../host/systemd.ts';
 import { withdrawAll } from '../../reconcile/withdraw.ts';
 import type { Config } from '../config.ts';
 import type { StateCopies } from '../replication/state-copies.ts';
@@ -12,6 +13,10 @@ export async function withdraw(config: Config, say: (line: string) => void): Pro
   if (process.geteuid?.() !== 0) throw new StartError('only root can do that', exitCode.denied);
   if (await status(config.values['admin.socket']))
     throw new StartError('the agent is running, and would start the services again: run "clusterctl leave"');
+  if (!(await hasSystemd(realHost())))
+    throw new StartError(
+      'systemd is not running, so nothing was stopped or removed: boot this machine, and try again',
+    );
   // `Controller.withdraw` uses neither the agent nor the copies.
   const parts = { admin: new Promise<never>(() => {}), copies: {} as StateCopies, wallMs: Date.now };
   const controllers = await enabledControllers(config, parts, false);
