@@ -46,7 +46,8 @@ test-vm: node_modules/.installed
 	@$(NODE) test/run.ts --suite vm --only "$$ONLY"
 
 # Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
-# the faults, and MINUTES=10 their duration. SITES=2 uses five machines at two sites, with k3s. Needs root.
+# the faults, and MINUTES=10 their duration. CLUSTER=sites uses five machines at two sites, with k3s. CLUSTER=storage uses replicated shared
+# folders and k3s, on machines with their own kernels. Needs root.
 soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
 

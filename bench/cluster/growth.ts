@@ -41,7 +41,7 @@ export async function idle({ hosts }: Lab) {
   await rest('measuring the idle agents', idleS);
   return {
     percent: hosts.map((host, at) => (usedMs(host) - (before[at] ?? 0)) / idleS / 10),
-    residentBytes: hosts.map(host => sizeOfAgent(host).residentBytes),
+    residentBytes: (await Promise.all(hosts.map(sizeOfAgent))).map(each => each.residentBytes),
   };
 }
 

@@ -6,7 +6,7 @@ import { attempt, secondsSince } from '../../harness/cluster/observe.ts';
 import { initLine, newStorageMachines } from '../../harness/cluster/replicated.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
-import { missingRealK3s, publishRealK3s } from '../../harness/k3s/package.ts';
+import { missingRealK3s, publishRealK3s, withoutElections } from '../../harness/k3s/package.ts';
 import { claimSpec, creating, Login, object, pod, podWith } from '../../harness/k3s/people.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -36,12 +36,7 @@ async function startMachines(count: 1 | 3): Promise<void> {
   const prepare = await publishRealK3s(site, ['busybox:stable', 'nginx:stable', 'postgres:17']);
   await site.serve(laptop);
   await Promise.all(members.map(prepare));
-  // A slow server would lose its own elections, and exit.
-  const alone = ['controller-manager', 'scheduler', 'cloud-controller-manager'].map(
-    each => `--kube-${each}-arg=leader-elect=false`,
-  );
-  const dropIn = `[Service]\nExecStart=\nExecStart=/usr/bin/k3s server ${alone.join(' ')}\n`;
-  for (const host of members) host.writeFile('/etc/systemd/system/k3s.service.d/alone.conf', dropIn);
+  members.forEach(withoutElections);
   ada = new Login(members[0], 'ada');
 }
 

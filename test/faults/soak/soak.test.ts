@@ -35,7 +35,7 @@ async function secondsUntilSbatch(host: Host, sinceMs: number): Promise<string> 
 
 test('two minutes of faults cost no job', async t => {
   lab = await startCluster();
-  const rows = await soak(lab, 5, 2, line => t.diagnostic(line));
+  const rows = await soak({ lab, hosts: lab.hosts, hasK3s: false }, 5, 2, line => t.diagnostic(line));
   t.diagnostic(tableOf(rows));
   // Times depend on this computer. `make soak` judges them, and scenario S17d does so in virtual time.
   assert.deepEqual(

@@ -1,6 +1,6 @@
-// What the agent on a host with systemd uses, read from outside so that looking costs it nothing.
-import { readdirSync, readFileSync } from 'node:fs';
+// What the agent on a host with systemd uses, according to the kernel, so that looking costs the agent nothing.
 import type { Host } from '../lab/host.ts';
+import { shell } from './cluster.ts';
 
 const group = '/sys/fs/cgroup/clusteros.slice/node-agent.service';
 
@@ -17,15 +17,16 @@ export interface AgentSize {
 }
 
 /** @throws Error if the agent is not running */
-export function sizeOfAgent(host: Host): AgentSize {
-  // The first process is the oldest.
-  const pid = Number.parseInt(host.readFile(`${group}/cgroup.procs`), 10);
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const bytesOf = (field: string) => Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1]) * 1024;
+export async function sizeOfAgent(host: Host): Promise<AgentSize> {
+  const status = await shell(
+    host,
+    'cd /proc/$(systemctl show --property=MainPID --value node-agent); cat status; echo Open: $(ls fd | wc -l)',
+  );
+  const field = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1]);
   return {
-    pid,
-    residentBytes: bytesOf('VmRSS'),
-    anonymousBytes: bytesOf('RssAnon'),
-    descriptors: readdirSync(`/proc/${pid}/fd`).length,
+    pid: field('Pid'),
+    residentBytes: field('VmRSS') * 1024,
+    anonymousBytes: field('RssAnon') * 1024,
+    descriptors: field('Open'),
   };
 }

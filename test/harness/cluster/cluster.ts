@@ -39,19 +39,24 @@ export interface ClusterOptions {
   readonly prepare?: (host: Host) => Promise<unknown>;
 }
 
+/** Makes programs that start from now on wait in fsync for as many milliseconds as /run/slow-disk says. */
+export function preloadSlowDisk(hosts: readonly Host[]): void {
+  const { shim, remove } = compileShim('slow-disk');
+  for (const host of hosts) {
+    host.writeFile('/usr/lib/slow-disk.so', readFileSync(shim));
+    host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
+  }
+  remove();
+}
+
 export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
   const { spares = 0, accounting = true, packages = [], prepare, hasTwoSites } = options;
   const members = hasTwoSites ? 5 : 3;
   const lab = await Lab.start({ hosts: members + spares, tree: debianTree('trixie', packages) });
   try {
     const [first] = lab.hosts as [Host];
-    const { shim, remove } = compileShim('slow-disk');
-    for (const host of lab.hosts) {
-      await untilBooted(host);
-      host.writeFile('/usr/lib/slow-disk.so', readFileSync(shim));
-      host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
-    }
-    remove();
+    for (const host of lab.hosts) await untilBooted(host);
+    preloadSlowDisk(lab.hosts);
     if (hasTwoSites) await lab.separate([first, lab.host('node-e')], 40);
     await installPackage(lab.hosts, accounting);
     for (const host of lab.hosts) await prepare?.(host);
@@ -91,7 +96,7 @@ export async function linesOf(hosts: readonly Host[], file: string): Promise<str
 }
 
 /** The wall-clock times at which slurmctld has started on any host, according to its own log. The hosts use UTC. */
-export async function controllerStartsMs({ hosts }: Lab): Promise<number[]> {
+export async function controllerStartsMs({ hosts }: Pick<Lab, 'hosts'>): Promise<number[]> {
   const lines = await linesOf(hosts, '/var/log/slurm/slurmctld.log');
   return lines
     .flatMap(line => /^\[(\S+)\] slurmctld version \S+ started/.exec(line)?.[1] ?? [])

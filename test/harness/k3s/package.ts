@@ -73,6 +73,15 @@ export async function publishRealK3s(
   };
 }
 
+/** For the only server of a cluster. On a slow kernel, it would lose its own elections, and exit. */
+export function withoutElections(host: Host): void {
+  const alone = ['controller-manager', 'scheduler', 'cloud-controller-manager'].map(
+    each => `--kube-${each}-arg=leader-elect=false`,
+  );
+  const dropIn = `[Service]\nExecStart=\nExecStart=/usr/bin/k3s server ${alone.join(' ')}\n`;
+  host.writeFile('/etc/systemd/system/k3s.service.d/alone.conf', dropIn);
+}
+
 /** The default of systemd 256 and later. */
 const mapCountMin = 1_048_576;
 

@@ -6,6 +6,14 @@ import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { waitFor } from '../wait-for.ts';
 
+/** The cluster under a soak. */
+export interface Soaked {
+  readonly lab: Lab;
+  /** The hosts of `lab` that are members. */
+  readonly hosts: readonly Host[];
+  readonly hasK3s: boolean;
+}
+
 const folder = '/var/tmp/soak';
 const save = `echo saved >>/cluster/home/${user}/$1 || echo $1 >>${folder}/failed-writes`;
 const sbatch = 'sbatch --parsable --mem=10 -D /tmp -o /dev/null';
@@ -24,31 +32,32 @@ done`,
   probe: `until [ -e ${folder}/end ]; do { timeout 10 squeue >/dev/null 2>&1 && date +%s%3N >>${folder}/answers; } & sleep 1; done; wait`,
 };
 
-/** With k3s, each of five hosts has one core for jobs. One host at each site stays free, or no short job would run before the end. */
-const withLongJob = (hosts: readonly Host[]) =>
-  hosts.filter(({ name }) => hosts.length < 5 || !['node-c', 'node-e'].includes(name));
+/** With k3s, a host has only one core for jobs. One host at each site then stays free, or no short job would run before the end. */
+const withLongJob = ({ hosts, hasK3s }: Soaked) =>
+  hosts.filter(({ name }) => !hasK3s || !['node-c', 'node-e'].includes(name));
 
-export async function beginLoad({ hosts }: Lab): Promise<void> {
+export async function beginLoad(cluster: Soaked): Promise<void> {
+  const { hosts } = cluster;
   for (const host of hosts) {
     await shell(host, `install -d -o ${user} ${folder}`);
     for (const [name, text] of Object.entries(scripts))
       host.writeFile(`${folder}/${name}`, `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   }
   for (const host of hosts) {
-    if (withLongJob(hosts).includes(host))
+    if (withLongJob(cluster).includes(host))
       await done(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
     for (const name of ['submit', 'probe'])
       await shell(host, `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name} ${hosts.length}`);
   }
   const areRunning = async () =>
-    (await linesOf(hosts, `${folder}/ran`)).filter(isLong).length === withLongJob(hosts).length;
+    (await linesOf(hosts, `${folder}/ran`)).filter(isLong).length === withLongJob(cluster).length;
   await waitFor(areRunning, { what: 'the long jobs to start', timeoutMs: 60_000 });
 }
 
 const isLong = (name: string) => name.startsWith('long-');
 
 /** Stops submitting, waits for the queue to empty, and counts. @param faultEndsMs the wall-clock time at which each fault ended */
-export async function endLoad({ hosts }: Lab, faultEndsMs: readonly number[]) {
+export async function endLoad({ hosts }: Soaked, faultEndsMs: readonly number[]) {
   const [first] = hosts as [Host];
   const lines = (name: string) => linesOf(hosts, `${folder}/${name}`);
   const ranInTime = (await lines('ran')).filter(name => !isLong(name)).length;

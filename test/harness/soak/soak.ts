@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { randomFrom } from '../../simulation/random.ts';
 import { type AgentSize, sizeOfAgent } from '../cluster/agent-size.ts';
 import { controllerOf, controllerStartsMs } from '../cluster/cluster.ts';
+import { attempt } from '../cluster/observe.ts';
 import type { Host } from '../lab/host.ts';
-import type { Lab } from '../lab/lab.ts';
 import { faults, plan } from './faults.ts';
-import { beginLoad, endLoad } from './load.ts';
+import { beginLoad, endLoad, type Soaked } from './load.ts';
 
 /** The pause between two faults. It is long enough to tell whether squeue has recovered from the first. */
 const calmMs = 10_000;
@@ -32,13 +32,13 @@ export interface Row {
 export const hasFailed = ({ value, most = Number.POSITIVE_INFINITY }: Row) => value > most;
 
 export async function soak(
-  lab: Lab,
+  cluster: Soaked,
   seed: number,
   minutes: number,
   say: (line: string) => void,
 ): Promise<readonly Row[]> {
-  const { hosts } = lab;
-  await beginLoad(lab);
+  const { lab, hosts } = cluster;
+  await beginLoad(cluster);
   const beganMs = Date.now();
   const faultEndsMs: number[] = [];
   const begun: { readonly title: string; readonly atMs: number }[] = [];
@@ -66,18 +66,18 @@ export async function soak(
     await end();
     faultEndsMs.push(Date.now());
     await sleep(calmMs);
-    sizes.push(hosts.slice(0, -2).map(sizeOfAgent));
+    sizes.push(await Promise.all(hosts.slice(0, -2).map(sizeOfAgent)));
   }
   await Promise.all(commands);
   // The probes must see the recovery from the last fault.
   await controllerOf(lab);
   await sleep(calmMs);
   say('waiting for the last jobs');
-  const counts = await endLoad(lab, faultEndsMs);
+  const counts = await endLoad(cluster, faultEndsMs);
   for (const error of new Set(counts.errors)) say(error);
   const seconds = (ms: number) => Math.round(ms / 100) / 10;
   say(`squeue after each fault, s: ${counts.recoveryMs.map(seconds).join(' ')}`);
-  const startsMs = (await controllerStartsMs(lab)).filter(atMs => atMs >= beganMs);
+  const startsMs = (await controllerStartsMs(cluster)).filter(atMs => atMs >= beganMs);
   const slowest = { plain: 0, restart: 0 };
   for (const [at, { title, atMs }] of begun.entries()) {
     const [endMs = 0, tookMs = 0] = [faultEndsMs[at], counts.recoveryMs[at]];
@@ -103,6 +103,7 @@ export async function soak(
     { what: 'failed writes to /cluster', value: counts.failedWrites, most: 0 },
     { what: 'refused submissions', value: counts.refused },
     { what: 'controller restarts', value: startsMs.length, most: restartsAsked },
+    ...(cluster.hasK3s ? [await kubernetesRow(hosts, say)] : []),
     ...(minutes >= leakMinutesMin ? growthRows(sizes, say) : []),
     { what: 'time without squeue, s', value: seconds(counts.silentMs), isTime: true },
     {
@@ -118,6 +119,17 @@ export async function soak(
       isTime: true,
     },
   ];
+}
+
+async function kubernetesRow(hosts: readonly Host[], say: (line: string) => void): Promise<Row> {
+  const [first] = hosts as [Host];
+  const { text } = await attempt(first, 'clusterctl wait --for healthy --timeout 90s; kubectl get nodes');
+  say(text);
+  return {
+    what: 'Kubernetes nodes not ready',
+    value: hosts.length - (text.match(/ Ready /g)?.length ?? 0),
+    most: 0,
+  };
 }
 
 /** Compares the second quarter of the soak with the last. The least value of each counts, because a leak raises the floor. */

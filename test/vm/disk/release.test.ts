@@ -1,4 +1,4 @@
-// The check before a release: its image boots from a stick, installs itself, and runs a job from the disk with both firmwares.
+// The check before a release: its image boots from a stick, installs itself, and runs a user's job from the disk with both firmwares.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { DiskMachine, type MachineDisk, makeDisk, makeKey } from '../../harness/disk/disk-machine.ts';
@@ -48,17 +48,26 @@ test('the stick boots, and installs the system', async () => {
   });
 });
 
-for (const [firmware, command] of [
-  ['uefi', 'clusterctl init --no-tailscale --address 10.0.2.15 --timeout 25m'],
-  ['bios', 'clusterctl wait --for healthy --timeout 25m'],
+const init =
+  'clusterctl init --no-tailscale --address 10.0.2.15 --timeout 25m && clusterctl user add ada --timeout 10m';
+
+for (const [firmware, command, notes] of [
+  ['uefi', init, 'ada uefi'],
+  ['bios', 'clusterctl wait --for healthy --timeout 25m', 'ada uefi\nada bios'],
 ] as const)
-  test(`the disk boots with ${firmware}, and runs a job after "${command}"`, async () => {
+  test(`the disk boots with ${firmware}, and a user's job writes to her shared home`, async t => {
     const machine = new DiskMachine({ folder: site.folder, name: firmware, firmware, disks: [target] });
+    const asAda = (script: string) => machine.must(`runuser --login ada --command '${script}'`, long);
     await machine.whileOn(async () => {
       assert.equal(await machine.must('findmnt -no SOURCE /'), '/dev/vda3');
       assert.equal(await machine.must('test -d /sys/firmware/efi && echo uefi || echo bios'), firmware);
-      await machine.must(command, long);
-      assert.equal(await machine.must('srun hostname', long), await machine.must('hostname'));
+      t.diagnostic(await machine.must(command, long));
+      await asAda(`sbatch --wait --wrap "echo \\$(whoami) ${firmware} >>notes"`);
+      assert.equal(
+        await asAda('pwd; stat --file-system --format=%T .; cat notes'),
+        `/cluster/home/ada\nnfs\n${notes}`,
+      );
+      assert.equal(await machine.must('systemctl --failed --no-legend'), '');
       await machine.shutDown();
     });
   });

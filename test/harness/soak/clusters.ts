@@ -1,0 +1,74 @@
+// The clusters that a soak can run on.
+import { preloadSlowDisk, startCluster } from '../cluster/cluster.ts';
+import { formCluster, newStorageMachines } from '../cluster/replicated.ts';
+import { asRoot, waitForHealthy } from '../journey.ts';
+import {
+  compiledK3sLauncher,
+  missingK3sPackage,
+  missingRealK3s,
+  publishRealK3s,
+  withoutElections,
+} from '../k3s/package.ts';
+import { missingForKernel } from '../kernel/build.ts';
+import type { Host } from '../lab/host.ts';
+import { missingForFleet, Site } from '../release/site.ts';
+import type { Soaked } from './load.ts';
+
+interface Kind {
+  /** Returns why this computer cannot run the cluster; undefined if it can. */
+  missing(): string | undefined;
+  start(): Promise<Soaked>;
+}
+
+export const clusters: Readonly<Record<string, Kind>> = {
+  /** Three machines, with accounting. Their shared folders are a folder of this computer. */
+  plain: {
+    missing: () => undefined,
+    async start() {
+      const lab = await startCluster();
+      return { lab, hosts: lab.hosts, hasK3s: false };
+    },
+  },
+
+  /** Five such machines at two sites, with k3s and simulated containers. */
+  sites: {
+    missing: missingK3sPackage,
+    async start() {
+      const prepare = async (host: Host) =>
+        host.writeFile('/usr/bin/k3s', compiledK3sLauncher([host]), { mode: 0o755 });
+      const lab = await startCluster({ hasTwoSites: true, prepare });
+      return { lab, hosts: lab.hosts, hasK3s: true };
+    },
+  },
+
+  /** Three machines with their own kernels, replicated shared folders and k3s. A fourth one is their mirror. */
+  storage: {
+    missing: () => missingForKernel() ?? missingForFleet() ?? missingRealK3s(),
+    async start() {
+      const lab = await newStorageMachines({
+        hosts: 4,
+        diskGib: 24,
+        ownKernels: { hosts: 3, memoryMib: 4096 },
+      });
+      const [hosts, mirror] = [lab.hosts.slice(0, 3), lab.host('node-d')];
+      const site = new Site(mirror.ip);
+      process.once('exit', () => site.stop());
+      const prepare = await publishRealK3s(site, []);
+      await site.serve(mirror);
+      await Promise.all(hosts.map(prepare));
+      hosts.forEach(withoutElections);
+      preloadSlowDisk(hosts);
+      await formCluster(hosts);
+      // Three servers would need more than two cores. The lab has no images of CoreDNS and the metrics server.
+      const k3s = '.servers = 1 | .disable += ["coredns", "metrics-server"]';
+      await asRoot(
+        lab.host('node-a'),
+        `clusterctl config show -o json | jq '.k3s |= (${k3s})' >cluster.json
+clusterctl config apply -f cluster.json --yes
+clusterctl k3s enable`,
+      );
+      await waitForHealthy(lab.host('node-a'));
+      return { lab, hosts, hasK3s: true };
+    },
+  },
+};
