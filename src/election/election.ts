@@ -94,11 +94,19 @@ export class Election {
    * before continuing.
    */
   step(input: ElectionInput, nowMs: number): ElectionEffect[] {
+    const { commitIndex, leading } = this.raft;
+    const lag = input.kind === 'message' ? leading?.lagOf(input.from) : undefined;
     this.#handle(input, nowMs);
+    // Most inputs of an idle leader only acknowledge a heartbeat. They change nothing that its tasks depend on, and the next tick runs those.
+    const isOnlyAcknowledgement =
+      input.kind === 'message' &&
+      lag === 0 &&
+      this.raft.leading?.lagOf(input.from) === 0 &&
+      this.raft.commitIndex === commitIndex;
     do {
       this.raft.stepDownIfRemoved(nowMs);
       this.#collect();
-    } while (this.#runLeaderTask(nowMs));
+    } while (!isOnlyAcknowledgement && this.#runLeaderTask(nowMs));
     // A node without a cluster does not expect to have a leader.
     this.#discovery.watchLeader(this.raft.clusterId !== '' && !this.#reported?.leader, nowMs);
     const { replica, lease } = this.raft;
