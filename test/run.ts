@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import faultSeconds from './faults/seconds.json' with { type: 'json' };
@@ -25,7 +25,7 @@ import {
   results,
   startFiles,
 } from './harness/runner.ts';
-import { slicesOf, turnOf } from './harness/slices.ts';
+import { fileOf, slicesOf, turnOf } from './harness/slices.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -87,11 +87,12 @@ function sliceOf(revision: string): Areas {
   const turn = turnOf(stdout.trim(), slices.length);
   const names = slices[turn] ?? [];
   console.log(`commit ${stdout.slice(0, 8)} gets slice ${turn + 1} of ${slices.length}: ${names.join(', ')}`);
-  const pathOf = (name: string) => `test/faults/${name}.test.ts`;
-  const left = new Set(filesIn('faults')).difference(new Set(Object.keys(faultSeconds).map(pathOf)));
-  if (left.size > 0)
-    console.log(`in no slice, because test/faults/seconds.json lacks them: ${[...left].join(', ')}`);
-  return Object.groupBy(names.map(pathOf), file => file.split('/')[2] ?? '') as Areas;
+  const left = Object.values(suites.faults ?? {})
+    .flat()
+    .filter(file => !Object.keys(faultSeconds).map(fileOf).includes(file));
+  if (left.length > 0)
+    console.log(`in no slice, because test/faults/seconds.json lacks them: ${left.join(', ')}`);
+  return Object.groupBy(names.map(fileOf), file => basename(dirname(file))) as Areas;
 }
 
 const { values, positionals } = parseCommandLine();

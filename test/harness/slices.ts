@@ -1,4 +1,4 @@
-// Divides test/faults into slices of about ten minutes, of which each CI run takes one.
+// Divides test/faults and the simulator with all its seeds into slices of about ten minutes, of which each CI run takes one.
 import { createHash } from 'node:crypto';
 
 const sliceSeconds = 600;
@@ -21,3 +21,7 @@ export function slicesOf(seconds: Readonly<Record<string, number>>): readonly (r
 /** Returns the index of the slice that a commit gets, given its full ID. */
 export const turnOf = (commit: string, count: number): number =>
   createHash('sha256').update(commit).digest().readUInt32BE() % count;
+
+/** Returns the path of the file that test/faults/seconds.json calls `name`. */
+export const fileOf = (name: string): string =>
+  `test/${name.startsWith('simulation/') ? '' : 'faults/'}${name}.test.ts`;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import seconds from '../../faults/seconds.json' with { type: 'json' };
-import { slicesOf, turnOf } from '../../harness/slices.ts';
+import { fileOf, slicesOf, turnOf } from '../../harness/slices.ts';
 
 test('each file is in one slice, and only a single file makes a slice longer than ten minutes', () => {
   assert.deepEqual(slicesOf({ a: 100, b: 700, c: 350, d: 300, e: 250 }), [['b'], ['c', 'e'], ['a', 'd']]);
@@ -15,6 +15,6 @@ test('every slice gets its turn', () => {
 });
 
 test('test/faults/seconds.json names only files that exist', () => {
-  const isGone = (file: string) => !existsSync(`${import.meta.dirname}/../../faults/${file}.test.ts`);
+  const isGone = (file: string) => !existsSync(`${import.meta.dirname}/../../../${fileOf(file)}`);
   assert.deepEqual(Object.keys(seconds).filter(isGone), []);
 });
