@@ -43,6 +43,7 @@ export class Site {
   readonly signer = new Signer(this.keyFile);
   readonly url: string;
   #server: ChildProcess | undefined;
+  #indexedAtMs = 0;
 
   constructor(ip: string) {
     this.url = `http://${ip}:8000`;
@@ -129,7 +130,10 @@ export class Site {
           { work: join(this.folder, 'work'), out, epoch: 1, compression: 'zstd' },
         );
     }
+    // HTTP's dates have whole seconds, so apt would hear "not modified" about a second index from the same one.
+    if (Date.now() - this.#indexedAtMs < 1000) must('sleep', ['1']);
     indexRepository(join(this.folder, path), this.signer, suite);
+    this.#indexedAtMs = Date.now();
     writeFileSync(join(this.folder, path, `${suite}.noarmor.gpg`), this.signer.keyring);
   }
 
