@@ -272,6 +272,33 @@ test('new settings are not treated as rejected if their check times out', async 
   assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
 });
 
+for (const [what, outcome] of [
+  [
+    'systemd does not answer',
+    { exitCode: -1, stderr: '/usr/bin/systemd-run did not finish within 10000 ms' },
+  ],
+  ['slurmctld is slow to write its PID file', { exitCode: 0 }],
+] as const)
+  test(`new settings are not treated as rejected if ${what}`, async () => {
+    const { bench, a } = await readyCluster();
+    const { programs } = a.host;
+    const [launch, systemctl] = [programs.get('systemd-run'), programs.get('systemctl')];
+    assert.ok(launch && systemctl);
+    programs.set('systemd-run', (args, ...rest) => {
+      if (!args.some(each => each.includes('clusteros-slurmctld-'))) return launch(args, ...rest);
+      programs.set('systemd-run', launch);
+      programs.set('systemctl', () => {
+        programs.set('systemctl', systemctl);
+        return { exitCode: 0, stdout: 'MainPID=4711\n' };
+      });
+      return outcome;
+    });
+    bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
+    await bench.settle(a);
+    assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
+    assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
+  });
+
 test('the lines in an operator’s local.conf are used, and the file is not changed', async () => {
   const { bench, a } = await readyCluster();
   assert.match(a.host.text('/etc/slurm/local.conf'), /^# Lines of slurm.conf/);

@@ -8,7 +8,15 @@ import { ServiceError } from '../../../model/service-error.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { whileRefusing } from '../../nftables/refusal.ts';
-import { deathOf, killDaemon, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import {
+  deathOf,
+  killDaemon,
+  pidOf,
+  slowStart,
+  slurmctld,
+  startDaemon,
+  stopDaemon,
+} from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';
 import {
   controllerAnswerTimeoutMs,
@@ -58,6 +66,8 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
     const logged = await logEnd(host, files.controllerLog, logLength);
     if (logged.includes(leaseEndText) || start.beginsInMs() > 0) throw expired();
     if (!(error instanceof ServiceError) || conf === fallback) throw error;
+    // Neither does a busy machine. The configuration would never be tried again.
+    if (error.reason === slowStart || error.message.includes('did not finish within')) throw error;
     await stopDaemon(host, slurmctld);
     await startAnswering(host, { ...start, conf: fallback, saved: false });
     Object.assign(refusal, { text: conf, why: error.message });

@@ -75,6 +75,9 @@ export async function pidsOf(host: Host, daemons: readonly Daemon[]): Promise<st
   return (await Promise.all(daemons.map(each => pidOf(host, each)))).join();
 }
 
+/** The reason code of a start that has neither succeeded nor failed yet. */
+export const slowStart = 'slow-start';
+
 /** How long an earlier start gets, which is already known to be slow. Each look starts systemctl. */
 const earlierStart = { timeoutMs: 15_000, pollMs: 250 };
 
@@ -118,6 +121,8 @@ export async function startDaemon(
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
   if (exitCode === 0 && (await waitUntil(host, times, isRunning))) return;
   const logged = await logEnd(host, log, logLength);
+  if (exitCode < 0 || (exitCode === 0 && !/fatal|error/i.test(logged) && (await hasProcess(host, daemon))))
+    throw new ServiceError(slowStart, false, `${program} is slow to start: the machine may be overloaded`);
   const printed = await journalOf(host, unit);
   throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || stderr);
 }
@@ -128,15 +133,21 @@ export async function startDaemon(
  * @throws ServiceError if systemd does not answer
  */
 async function awaitEarlierStart(host: Host, daemon: Daemon): Promise<void> {
-  const onUnits = async (...args: readonly string[]) => {
-    const argv = [...args, `clusteros-${daemon.program}-*.service`];
-    const { exitCode, stdout, stderr } = await host.run('systemctl', argv, { timeoutMs: commandTimeoutMs });
-    if (exitCode !== 0) throw errorFrom(attempt(daemon), stderr);
-    return stdout;
-  };
   const isSettled = async () =>
-    (await pidOf(host, daemon)) !== undefined || !/[1-9]/.test(await onUnits('show', '--property=MainPID'));
-  if (!(await waitUntil(host, earlierStart, isSettled))) await onUnits('stop');
+    (await pidOf(host, daemon)) !== undefined || !(await hasProcess(host, daemon));
+  if (!(await waitUntil(host, earlierStart, isSettled))) await onUnits(host, daemon, 'stop');
+}
+
+/** Whether systemd runs the daemon, even if there is no PID file yet. */
+const hasProcess = async (host: Host, daemon: Daemon) =>
+  /[1-9]/.test(await onUnits(host, daemon, 'show', '--property=MainPID'));
+
+/** Runs systemctl on all units of a daemon, and resolves with its output. */
+async function onUnits(host: Host, daemon: Daemon, ...args: readonly string[]): Promise<string> {
+  const argv = [...args, `clusteros-${daemon.program}-*.service`];
+  const { exitCode, stdout, stderr } = await host.run('systemctl', argv, { timeoutMs: commandTimeoutMs });
+  if (exitCode !== 0) throw errorFrom(attempt(daemon), stderr);
+  return stdout;
 }
 
 /**
