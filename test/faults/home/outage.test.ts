@@ -1,4 +1,4 @@
-// The only current copy of the shared folders is away for an hour.
+// The only current copy of the shared folders is away for five minutes, so that this file fits into CI. MINUTES=60 makes it an hour.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asUser, atHome, shell } from '../../harness/cluster/cluster.ts';
@@ -11,6 +11,7 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel(), 2 * 3_600_000);
+const minutes = Number(process.env.MINUTES ?? 5);
 let lab: Lab;
 let a: Host;
 let b: Host;
@@ -34,13 +35,13 @@ step('the standby is away while the server writes and dies, and does not serve w
   await untilStatus(c, /wait for node-a, which is offline: start it, because it has the only current copy/);
 });
 
-step("for an hour, the agent, status and root's login respond, and jobs wait", async () => {
+step(`for ${minutes} minutes, the agent, status and root's login respond, and jobs wait`, async () => {
   const agent = () => shell(c, 'systemctl show --property=MainPID node-agent');
   const [before, confirmed] = [await agent(), job.confirmed];
   await untilOutput(c, "sinfo -h -N -o '%N %T' | xargs", /node-b drained.* node-c draining/);
   await asRoot(c, "runuser -u ada -- sbatch -D /cluster/home/ada --mem=10 --wrap 'echo late >late'");
-  for (let minute = 0; minute < 60; minute += 5) {
-    await sleep(300_000);
+  for (let minute = 0; minute < minutes; minute++) {
+    await sleep(60_000);
     assert.match((await attempt(c, 'clusterctl status')).text, /wait for node-a, which is offline/);
     assert.equal(await shell(c, 'ssh -q -i /root/key -o StrictHostKeyChecking=no localhost echo in'), 'in\n');
     assert.equal(await shell(c, 'squeue -h -o %T | sort | xargs'), 'PENDING RUNNING\n');

@@ -101,8 +101,9 @@ testForArm('packages for arm64 can be built on this machine', () => {
   assert.equal(fieldOf(deb, 'Architecture'), 'arm64');
   must('dpkg-deb', ['--extract', deb, join(out, 'tree')]);
   const programFolder = join(out, 'tree/usr/lib/clusteros');
-  const binaries = readdirSync(programFolder)
-    .map(name => ({ name, bytes: readFileSync(join(programFolder, name)) }))
+  const binaries = readdirSync(programFolder, { recursive: true, withFileTypes: true })
+    .filter(each => each.isFile())
+    .map(({ name, parentPath }) => ({ name, bytes: readFileSync(join(parentPath, name)) }))
     .filter(({ bytes }) => bytes.toString('latin1', 0, 2) !== '#!');
   assert.ok(binaries.length > 0);
   // In the ELF header, e_machine is 183 for AArch64.
