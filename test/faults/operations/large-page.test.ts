@@ -60,10 +60,10 @@ time_eligible = @at, time_start = @at := @at + crc32(id_job) % 2400, time_end = 
   );
   failed = await as('ada', `sbatch --parsable --wait -J convert --wrap 'echo reading; ffmpeg' || true`);
   await as('ada', `for n in 1; do ${quiet} -J train-$n -t 8:00:00 --gres=gpu:1 --wrap 'sleep 3000'; done`);
-  // A GPU counts as free only while its machine has a free core.
+  // A GPU counts as free only while its machine has a free core, and a drain waits for the jobs.
   array = await as(
     'bob',
-    "sbatch --parsable -o /dev/null -J sweep -x node-b,node-c --array=1-2000%3 --wrap '[ $SLURM_ARRAY_TASK_ID -gt 12 ] && sleep 3000'",
+    "sbatch --parsable -o /dev/null -J sweep -x node-b,node-c,node-e,node-f --array=1-2000%3 --wrap '[ $SLURM_ARRAY_TASK_ID -gt 12 ] && sleep 3000'",
   );
   await as('cem', `for n in $(seq 4922); do ${quiet} --begin=now+9hours -J fold-$n --wrap true; done`);
   await asRoot(a, "clusterctl member drain node-e --reason 'new fan on Tuesday'");

@@ -55,13 +55,13 @@ for (const [firmware, command, notes] of [
   ['uefi', init, 'ada uefi'],
   ['bios', 'clusterctl wait --for healthy --timeout 25m', 'ada uefi\nada bios'],
 ] as const)
-  test(`the disk boots with ${firmware}, and a user's job writes to her shared home`, async t => {
+  test(`the disk boots with ${firmware}, and a user's job writes to her shared home`, async () => {
     const machine = new DiskMachine({ folder: site.folder, name: firmware, firmware, disks: [target] });
     const asAda = (script: string) => machine.must(`runuser --login ada --command '${script}'`, long);
     await machine.whileOn(async () => {
       assert.equal(await machine.must('findmnt -no SOURCE /'), '/dev/vda3');
       assert.equal(await machine.must('test -d /sys/firmware/efi && echo uefi || echo bios'), firmware);
-      t.diagnostic(await machine.must(command, long));
+      await machine.must(command, long);
       await asAda(`sbatch --wait --wrap "echo \\$(whoami) ${firmware} >>notes"`);
       assert.equal(
         await asAda('pwd; stat --file-system --format=%T .; cat notes'),
