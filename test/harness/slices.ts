@@ -5,17 +5,18 @@ const sliceSeconds = 600;
 
 /**
  * Packs the files into as few slices as first-fit decreasing finds. A file that takes longer than a slice is one by itself.
- * @param seconds how long each file has taken on two cores
+ * @param seconds how long each file has taken on two cores. With null, for a file that passes but was not timed, it is a slice by itself
  */
-export function slicesOf(seconds: Readonly<Record<string, number>>): readonly (readonly string[])[] {
+export function slicesOf(seconds: Readonly<Record<string, number | null>>): readonly (readonly string[])[] {
+  const files = Object.entries(seconds).map(([file, takes]) => [file, takes ?? sliceSeconds] as const);
   const slices: { readonly files: string[]; seconds: number }[] = [];
-  for (const [file, takes] of Object.entries(seconds).sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))) {
+  for (const [file, takes] of files.sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))) {
     const slice = slices.find(each => each.seconds + takes <= sliceSeconds);
     slice?.files.push(file);
     if (slice) slice.seconds += takes;
     else slices.push({ files: [file], seconds: takes });
   }
-  return slices.map(({ files }) => files.sort());
+  return slices.map(each => each.files.sort());
 }
 
 /** Returns the index of the slice that a commit gets, given its full ID. */

@@ -9,6 +9,10 @@ test('each file is in one slice, and only a single file makes a slice longer tha
   assert.deepEqual(slicesOf({ a: 100, b: 700, c: 350, d: 300, e: 250 }), [['b'], ['c', 'e'], ['a', 'd']]);
 });
 
+test('a file without a duration is a slice by itself', () => {
+  assert.deepEqual(slicesOf({ a: 100, b: null, c: 100 }), [['b'], ['a', 'c']]);
+});
+
 test('every slice gets its turn', () => {
   const turns = new Set(Array.from({ length: 500 }, (_, commit) => turnOf(String(commit), 40)));
   assert.equal(turns.size, 40);
