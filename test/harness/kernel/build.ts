@@ -81,19 +81,21 @@ export async function buildKernel(report: (line: string) => void = console.error
   // The variables of our own make, such as ARCH and VERSION, mean something else to the kernel's.
   const env = { PATH: process.env.PATH };
   const make = (...args: readonly string[]) =>
-    promisify(execFile)('make', ['--silent', 'ARCH=um', ...args], { cwd, env });
+    promisify(execFile)('make', ['ARCH=um', ...args], { cwd, env });
   await make(`KCONFIG_ALLCONFIG=${configFile}`, 'allnoconfig');
   const taken = readFileSync(join(cwd, '.config'), 'utf8').split('\n');
   const ignored = options.filter(each => !taken.includes(each));
   if (ignored.length > 0) throw new Error(`the kernel ignores ${ignored.join(', ')}: update ${configFile}`);
+  const compiling = make(`--jobs=${availableParallelism()}`, 'linux');
+  let compiled = 0;
+  compiling.child.stdout?.on('data', (text: string) => {
+    compiled += text.match(/^ +CC /gm)?.length ?? 0;
+  });
   using _progress = setInterval(
-    () =>
-      report(
-        `building the kernel: ${must('find', [cwd, '-ignore_readdir_race', '-name', '*.o', '-printf', '.']).length} files compiled`,
-      ),
+    () => report(`building the kernel: ${compiled} files compiled`),
     compilerProgressMs,
   );
-  await make(`--jobs=${availableParallelism()}`, 'linux');
+  await compiling;
   mkdirSync(dirname(kernelFile), { recursive: true });
   const fresh = `${kernelFile}.${process.pid}`;
   must('cp', [join(cwd, 'linux'), fresh]);
