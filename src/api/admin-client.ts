@@ -15,7 +15,8 @@ import type { ApiClient } from './proto.ts';
 const replyBytesMax = 32 * 1024 * 1024;
 /** If the agent stops or hangs, streams fail within the keepalive interval plus the keepalive timeout. */
 const keepaliveIntervalMs = 10_000;
-const keepaliveTimeoutMs = 5000;
+/** gRPC's default. It also counts the time in which this program gets no processor, which has been over 5 s on a machine at full load. */
+const keepaliveTimeoutMs = 20_000;
 /** Interval between attempts to reconnect to the agent. By default, gRPC would back off for up to two minutes. */
 const reconnectBackoffMs = 250;
 /** How long clusterctl waits for a connection before it prints a "connecting" message. */
