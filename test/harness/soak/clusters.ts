@@ -64,7 +64,7 @@ export const clusters: Readonly<Record<string, Kind>> = {
       await asRoot(
         lab.host('node-a'),
         `clusterctl config show -o json | jq '.k3s |= (${k3s})' >cluster.json
-clusterctl config apply -f cluster.json --yes
+clusterctl config apply -f cluster.json --yes || test $? = 6
 clusterctl k3s enable`,
       );
       await waitForHealthy(lab.host('node-a'));
