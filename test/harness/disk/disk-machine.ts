@@ -71,6 +71,8 @@ export interface DiskMachineOptions {
    * interface. Without KVM, a machine with this card has a slow clock (slow-clock.ts).
    */
   readonly wire?: { readonly group: string; readonly mac: string };
+  /** Without KVM, slows the clock of a single machine too. With accounting and shared folders, its checks alone fill the processor. */
+  readonly hasSlowClock?: boolean;
   /** Memory in MiB. Default: enough for SLURM and an agent. */
   readonly memoryMib?: number;
   readonly processors?: number;
@@ -285,10 +287,10 @@ function cableTo(controlPort: number): readonly string[] {
   ];
 }
 
-function slowdownOf({ firmware, wire, kernel }: DiskMachineOptions): number {
+function slowdownOf({ firmware, wire, kernel, hasSlowClock }: DiskMachineOptions): number {
   // An arm64 machine is emulated even if KVM works.
   if (firmware === 'arm64') return emulatedSlowdown;
-  return wire === undefined || kernel ? 1 : clusterSlowdown;
+  return hasSlowClock || (wire && !kernel) ? clusterSlowdown : 1;
 }
 
 function firmwareDrives(code: string, variables: string): readonly string[] {

@@ -4,11 +4,12 @@ import { after } from 'node:test';
 import { DiskMachine, type MachineDisk, makeDisk, makeKey } from '../../harness/disk/disk-machine.ts';
 import { missingForUefi } from '../../harness/disk/image.ts';
 import { installTimeoutMs } from '../../harness/disk/limits.ts';
+import { clusterSlowdown, missingForSlowClock } from '../../harness/disk/slow-clock.ts';
 import { releaseImage } from '../../harness/release/image.ts';
 import { missingForFleet, Site } from '../../harness/release/site.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
-const test = testUnless(missingForUefi() ?? missingForFleet());
+const test = testUnless(missingForUefi() ?? missingForFleet() ?? missingForSlowClock(clusterSlowdown));
 const long = { timeoutMs: installTimeoutMs };
 let site: Site;
 let stick: MachineDisk;
@@ -56,7 +57,13 @@ for (const [firmware, command, notes] of [
   ['bios', 'clusterctl wait --for healthy --timeout 25m', 'ada uefi\nada bios'],
 ] as const)
   test(`the disk boots with ${firmware}, and a user's job writes to her shared home`, async () => {
-    const machine = new DiskMachine({ folder: site.folder, name: firmware, firmware, disks: [target] });
+    const machine = new DiskMachine({
+      folder: site.folder,
+      name: firmware,
+      firmware,
+      disks: [target],
+      hasSlowClock: true,
+    });
     const asAda = (script: string) => machine.must(`runuser --login ada --command '${script}'`, long);
     await machine.whileOn(async () => {
       assert.equal(await machine.must('findmnt -no SOURCE /'), '/dev/vda3');
