@@ -100,6 +100,8 @@ export class Election {
     // Most inputs of an idle leader only acknowledge a heartbeat. They change nothing that its tasks depend on, and the next tick runs those.
     const isOnlyAcknowledgement =
       input.kind === 'message' &&
+      input.message.kind === 'append-reply' &&
+      input.message.success &&
       lag === 0 &&
       this.raft.leading?.lagOf(input.from) === 0 &&
       this.raft.commitIndex === commitIndex;
