@@ -13,6 +13,11 @@ export interface Outcome {
   readonly stderr: string;
 }
 
+const late = 'did not finish within';
+
+/** Whether `text`, which is a program's `stderr` or an error that quotes it, says that the program has timed out. */
+export const reportsTimeout = (text: string): boolean => text.includes(late);
+
 export interface RunOptions {
   /** May be infinite. */
   readonly timeoutMs: number;
@@ -76,7 +81,7 @@ export async function runChild(
 ): Promise<Outcome> {
   const command = [program, ...args];
   const key = command.join('\0');
-  const lateText = `${program} did not finish within ${options.timeoutMs} ms`;
+  const lateText = `${program} ${late} ${options.timeoutMs} ms`;
   if (stuck.has(key)) return { exitCode: -1, stdout: '', stderr: lateText };
   const changesUser = command.some(word => /(^|\/)setpriv$/.test(word));
   await turns.run(() => nextTurn());

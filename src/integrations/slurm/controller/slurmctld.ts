@@ -1,6 +1,7 @@
 // Starts and stops slurmctld. Never starts slurmctld while it might still be running on another node. If slurmctld rejects the
 // configuration, the agent retries with a fallback configuration.
 import { dirname } from 'node:path';
+import { reportsTimeout } from '../../../host/child-process.ts';
 import { isGenerated, logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
@@ -67,7 +68,7 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
     if (logged.includes(leaseEndText) || start.beginsInMs() > 0) throw expired();
     if (!(error instanceof ServiceError) || conf === fallback) throw error;
     // Neither does a busy machine. The configuration would never be tried again.
-    if (error.reason === slowStart || error.message.includes('did not finish within')) throw error;
+    if (error.reason === slowStart || reportsTimeout(error.message)) throw error;
     await stopDaemon(host, slurmctld);
     await startAnswering(host, { ...start, conf: fallback, saved: false });
     Object.assign(refusal, { text: conf, why: error.message });
