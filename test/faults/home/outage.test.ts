@@ -12,6 +12,7 @@ import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel(), 2 * 3_600_000);
 const minutes = Number(process.env.MINUTES ?? 5);
+assert.ok(Number.isInteger(minutes) && minutes > 0, 'MINUTES must be a positive whole number');
 let lab: Lab;
 let a: Host;
 let b: Host;
