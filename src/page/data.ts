@@ -72,7 +72,12 @@ export function useOverview() {
 /** The part of the URL after `#`, such as `/jobs?user=ada`. */
 export function useRoute(): URL {
   const [hash, setHash] = useState(location.hash);
-  useEffect(() => addEventListener('hashchange', () => setHash(location.hash)), []);
+  useEffect(() => {
+    const follow = () => setHash(location.hash);
+    addEventListener('hashchange', follow);
+    // Effects run after the first paint, and the URL may have changed by then.
+    follow();
+  }, []);
   return URL.parse(hash.slice(1), location.origin) ?? new URL(location.origin);
 }
 
