@@ -68,7 +68,8 @@ clusterctl config apply -f cluster.json --yes || test $? = 6
 clusterctl k3s enable`,
       );
       await waitForHealthy(lab.host('node-a'));
-      return { lab, hosts, hasK3s: true };
+      // On these kernels, a job that does nothing takes about 4 s, and k3s and the agents need most of two cores.
+      return { lab, hosts, hasK3s: true, secondsPerJob: 15 };
     },
   },
 };

@@ -12,6 +12,8 @@ export interface Soaked {
   /** The hosts of `lab` that are members. */
   readonly hosts: readonly Host[];
   readonly hasK3s: boolean;
+  /** The hosts together submit one job in this time. The default is 2. */
+  readonly secondsPerJob?: number;
 }
 
 const folder = '/var/tmp/soak';
@@ -21,12 +23,12 @@ const sbatch = 'sbatch --parsable --mem=10 -D /tmp -o /dev/null';
 const scripts = {
   short: `echo $1 >>${folder}/ran; ${save}`,
   long: `echo $1 >>${folder}/ran; until [ -e ${folder}/end ]; do ${save}; sleep 1; done; echo $1 >>${folder}/finished`,
-  // $1 is the number of hosts, which together submit a job every two seconds.
+  // $1 is the pause in seconds.
   submit: `for ((n = 1; ; n++)); do
   [ -e ${folder}/end ] && break
   name=$HOSTNAME-$n
   if id=$(${sbatch} ${folder}/short $name 2>>${folder}/errors); then echo $name $id >>${folder}/acknowledged; else echo $name >>${folder}/refused; fi
-  sleep $((2 * $1))
+  sleep $1
 done`,
   // Probes overlap, so that one that hangs does not delay the next.
   probe: `until [ -e ${folder}/end ]; do { timeout 10 squeue >/dev/null 2>&1 && date +%s%3N >>${folder}/answers; } & sleep 1; done; wait`,
@@ -37,7 +39,7 @@ const withLongJob = ({ hosts, hasK3s }: Soaked) =>
   hosts.filter(({ name }) => !hasK3s || !['node-c', 'node-e'].includes(name));
 
 export async function beginLoad(cluster: Soaked): Promise<void> {
-  const { hosts } = cluster;
+  const { hosts, secondsPerJob = 2 } = cluster;
   for (const host of hosts) {
     await shell(host, `install -d -o ${user} ${folder}`);
     for (const [name, text] of Object.entries(scripts))
@@ -47,7 +49,10 @@ export async function beginLoad(cluster: Soaked): Promise<void> {
     if (withLongJob(cluster).includes(host))
       await done(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
     for (const name of ['submit', 'probe'])
-      await shell(host, `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name} ${hosts.length}`);
+      await shell(
+        host,
+        `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name} ${secondsPerJob * hosts.length}`,
+      );
   }
   const areRunning = async () =>
     (await linesOf(hosts, `${folder}/ran`)).filter(isLong).length === withLongJob(cluster).length;
