@@ -123,7 +123,9 @@ export async function soak(
 
 async function kubernetesRow(hosts: readonly Host[], say: (line: string) => void): Promise<Row> {
   const [first] = hosts as [Host];
-  const { text } = await attempt(first, 'clusterctl wait --for healthy --timeout 90s; kubectl get nodes');
+  // On a member that is no server, only a login finds the cluster.
+  const script = "clusterctl wait --for healthy --timeout 90s; runuser -l root -c 'kubectl get nodes'";
+  const { text } = await attempt(first, script);
   say(text);
   return {
     what: 'Kubernetes nodes not ready',
