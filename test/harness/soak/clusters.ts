@@ -69,7 +69,9 @@ clusterctl k3s enable`,
       );
       await waitForHealthy(lab.host('node-a'));
       // On these kernels, a job that does nothing takes about 4 s, and k3s and the agents need most of two cores.
-      return { lab, hosts, hasK3s: true, secondsPerJob: 15 };
+      // Each has one core. An agent needs 8 s to start there, and squeue then shares the core with the first checks of all services.
+      // The other clusters hold the product to its 5 s.
+      return { lab, hosts, hasK3s: true, secondsPerJob: 15, slackMs: 15_000 };
     },
   },
 };

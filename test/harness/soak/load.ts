@@ -14,6 +14,8 @@ export interface Soaked {
   readonly hasK3s: boolean;
   /** The hosts together submit one job in this time. The default is 2. */
   readonly secondsPerJob?: number;
+  /** What the hosts' own slowness adds to the time that squeue may need after a fault. The default is 0. */
+  readonly slackMs?: number;
 }
 
 const folder = '/var/tmp/soak';

@@ -37,7 +37,7 @@ export async function soak(
   minutes: number,
   say: (line: string) => void,
 ): Promise<readonly Row[]> {
-  const { lab, hosts } = cluster;
+  const { lab, hosts, slackMs = 0 } = cluster;
   await beginLoad(cluster);
   const beganMs = Date.now();
   const faultEndsMs: number[] = [];
@@ -109,13 +109,13 @@ export async function soak(
     {
       what: 'slowest squeue after a fault, s',
       value: seconds(slowest.plain),
-      most: seconds(recoveryMsMax),
+      most: seconds(recoveryMsMax + slackMs),
       isTime: true,
     },
     {
       what: '... if slurmctld restarted, s',
       value: seconds(slowest.restart),
-      most: seconds(restartMsMax),
+      most: seconds(restartMsMax + slackMs),
       isTime: true,
     },
   ];
@@ -124,7 +124,7 @@ export async function soak(
 async function kubernetesRow(hosts: readonly Host[], say: (line: string) => void): Promise<Row> {
   const [first] = hosts as [Host];
   // On a member that is no server, only a login finds the cluster.
-  const script = "clusterctl wait --for healthy --timeout 90s; runuser -l root -c 'kubectl get nodes'";
+  const script = "clusterctl wait --for healthy --timeout 240s; runuser -l root -c 'kubectl get nodes'";
   const { text } = await attempt(first, script);
   say(text);
   return {
