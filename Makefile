@@ -32,8 +32,9 @@ test-unit: node_modules/.installed
 
 # Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one. Takes about 50 minutes. Needs root and Go.
 # The first run also compiles tailscaled, a kernel and k3s, which takes about an hour. A journey that cannot run counts as failed.
+# SLICE=HEAD runs those that CI runs for that commit.
 test-e2e: node_modules/.installed
-	@$(NODE) test/run.ts --suite e2e --only "$$ONLY"
+	@$(NODE) test/run.ts --suite e2e --only "$$ONLY" --slice "$$SLICE"
 
 # Break machines, networks and disks under the real programs, and run the simulator with all seeds. Takes hours; ONLY=slurm,home runs
 # these folders of test/faults. SLICE=HEAD runs the ten minutes of them that CI runs for that commit. Needs root and Go.

@@ -25,7 +25,7 @@ import {
   results,
   startFiles,
 } from './harness/runner.ts';
-import { fileOf, slicesOf, turnOf } from './harness/slices.ts';
+import { fileOf, journeysReplacedBy, slicesOf, turnOf } from './harness/slices.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -51,7 +51,7 @@ const suites: Readonly<Record<string, Areas>> = {
   vm: areasIn('vm'),
 };
 
-const usage = `usage: node test/run.ts [--suite NAME [--only AREA,AREA] | --slice COMMIT | [--jobs N] FILE...]
+const usage = `usage: node test/run.ts [--suite NAME [--only AREA,AREA] [--slice COMMIT] | [--jobs N] FILE...]
 Without arguments, runs the tests of "make test". The suites and their areas are:
 ${Object.entries(suites)
   .map(([name, areas]) => `  ${name}: ${Object.keys(areas).join(', ')}`)
@@ -77,8 +77,9 @@ function parseCommandLine() {
   }
 }
 
-/** Prints and returns the files of test/faults whose turn it is at a commit. */
-function sliceOf(revision: string): Areas {
+/** Prints and returns the part of a suite whose turn it is at a commit. */
+function sliceOf(suite: string | undefined, revision: string): Areas {
+  if (suite !== 'faults' && suite !== 'e2e') refuse('--slice needs --suite faults or --suite e2e');
   const { status, stdout } = spawnSync('git', ['rev-parse', '--verify', `${revision}^{commit}`], {
     encoding: 'utf8',
   });
@@ -87,12 +88,17 @@ function sliceOf(revision: string): Areas {
   const turn = turnOf(stdout.trim(), slices.length);
   const names = slices[turn] ?? [];
   console.log(`commit ${stdout.slice(0, 8)} gets slice ${turn + 1} of ${slices.length}: ${names.join(', ')}`);
-  const left = Object.values(suites.faults ?? {})
-    .flat()
-    .filter(file => !Object.keys(faultSeconds).map(fileOf).includes(file));
-  if (left.length > 0)
-    console.log(`in no slice, because test/faults/seconds.json lacks them: ${left.join(', ')}`);
-  return Object.groupBy(names.map(fileOf), file => basename(dirname(file))) as Areas;
+  if (suite === 'faults') {
+    const left = Object.values(suites.faults ?? {})
+      .flat()
+      .filter(file => !Object.keys(faultSeconds).map(fileOf).includes(file));
+    if (left.length > 0)
+      console.log(`in no slice, because test/faults/seconds.json lacks them: ${left.join(', ')}`);
+    return Object.groupBy(names.map(fileOf), file => basename(dirname(file))) as Areas;
+  }
+  const replaced = journeysReplacedBy(names, faultSeconds);
+  if (replaced.length > 0) console.log(`that slice takes the time of these journeys: ${replaced.join(', ')}`);
+  return Object.fromEntries(Object.entries(suites.e2e ?? {}).filter(([name]) => !replaced.includes(name)));
 }
 
 const { values, positionals } = parseCommandLine();
@@ -100,10 +106,9 @@ if (values.help) {
   console.log(usage);
   process.exit(0);
 }
-const { only, slice } = values;
-const suite = slice ? 'faults' : values.suite;
+const { suite, only, slice } = values;
 if (suite !== undefined && !Object.hasOwn(suites, suite)) refuse(`unknown suite "${suite}"`);
-const areas = slice ? sliceOf(slice) : (suites[suite ?? ''] ?? {});
+const areas = slice ? sliceOf(suite, slice) : (suites[suite ?? ''] ?? {});
 const asked = only ? only.split(',') : Object.keys(areas);
 const unknown = asked.find(name => !Object.hasOwn(areas, name));
 if (unknown !== undefined) refuse(`unknown area "${unknown}"`);

@@ -19,6 +19,19 @@ export function slicesOf(seconds: Readonly<Record<string, number | null>>): read
   return slices.map(each => each.files.sort());
 }
 
+/**
+ * Returns the journeys that CI leaves out to have the time for this slice. A file on machines with their own kernels cannot be divided, and
+ * can take 45 minutes. It then stands in for the journeys on such machines.
+ */
+export function journeysReplacedBy(
+  slice: readonly string[],
+  seconds: Readonly<Record<string, number | null>>,
+): readonly string[] {
+  return slice.some(file => (seconds[file] ?? 0) > 1.5 * sliceSeconds)
+    ? ['homes', 'kubernetes', 'limits']
+    : [];
+}
+
 /** Returns the index of the slice that a commit gets, given its full ID. */
 export const turnOf = (commit: string, count: number): number =>
   createHash('sha256').update(commit).digest().readUInt32BE() % count;
