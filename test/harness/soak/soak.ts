@@ -123,8 +123,9 @@ export async function soak(
 
 async function kubernetesRow(hosts: readonly Host[], say: (line: string) => void): Promise<Row> {
   const [first] = hosts as [Host];
-  // On a member that is no server, only a login finds the cluster.
-  const script = "clusterctl wait --for healthy --timeout 240s; runuser -l root -c 'kubectl get nodes'";
+  // Root needs a kubeconfig on a member that is no server.
+  const script = `clusterctl wait --for healthy --timeout 240s
+umask 077; clusterctl k3s kubeconfig >/root/kubeconfig && kubectl --kubeconfig /root/kubeconfig get nodes`;
   const { text } = await attempt(first, script);
   say(text);
   return {
