@@ -1,6 +1,7 @@
 // Declares tests with special requirements, such as root or SLURM, and skips them on machines that do not meet the requirements.
 
 import { type TestContext, test } from 'node:test';
+import { commandsInProgress } from './lab/machine.ts';
 import { checkKernels, explainFailure } from './post-mortem.ts';
 
 /**
@@ -9,7 +10,7 @@ import { checkKernels, explainFailure } from './post-mortem.ts';
  * @param timeoutMs timeout of each test; default: no timeout, because every wait in these tests has its own
  */
 export function testUnless(missing: string | undefined, timeoutMs?: number) {
-  const options = missing === undefined ? { ...(timeoutMs && { timeout: timeoutMs }) } : { skip: missing };
+  const options = missing === undefined ? {} : { skip: missing };
   return (title: string, run: (t: TestContext) => void | Promise<void>): void => {
     test(title, options, t => {
       let hasFailedPart = false;
@@ -19,7 +20,18 @@ export function testUnless(missing: string | undefined, timeoutMs?: number) {
       // A hook also runs after a timeout. This one is the first, so the test's own hooks have not stopped the machines yet.
       t.after(() => (t.passed && !hasFailedPart ? undefined : explainFailure()));
       // A failed kernel fails a test that has not noticed, and replaces the error of one that has.
-      return Promise.try(run, t).finally(checkKernels);
+      return within(timeoutMs, Promise.try(run, t)).finally(checkKernels);
     });
   };
+}
+
+/** Node's own timeout would not say what the test was waiting for, and CI keeps only the error. */
+async function within(timeoutMs: number | undefined, work: Promise<void>): Promise<void> {
+  if (timeoutMs === undefined) return await work;
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  using _timer = setTimeout(
+    () => reject(new Error([`timed out after ${timeoutMs} ms`, ...commandsInProgress()].join('\n'))),
+    timeoutMs,
+  );
+  await Promise.race([work, late]);
 }

@@ -51,6 +51,14 @@ export const environment = {
   USER: 'root',
 } as const;
 
+const awaited = new Map<Child, string>();
+
+/** Describes each command that {@link resultOf} is waiting for, with the end of its output. */
+export const commandsInProgress = (): readonly string[] =>
+  [...awaited].map(([{ stdout, stderr }, what]) =>
+    [`"${what}" is still running`, ...stdout.slice(-2), ...stderr.slice(-2)].join('\n'),
+  );
+
 /**
  * Waits until a command exits.
  * @param what name of the command for error messages
@@ -62,7 +70,9 @@ export async function resultOf(child: Child, what: string, timeoutMs = runTimeou
     isLate = true;
     child.kill('SIGKILL');
   }, timeoutMs);
+  awaited.set(child, what);
   const { exitCode } = await child.exited;
+  awaited.delete(child);
   clearTimeout(timer);
   const stdout = child.stdout.map(line => `${line}\n`).join('');
   const stderr = child.stderr.map(line => `${line}\n`).join('');
