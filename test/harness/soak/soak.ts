@@ -103,7 +103,7 @@ export async function soak(
     { what: 'failed writes to /cluster', value: counts.failedWrites, most: 0 },
     { what: 'refused submissions', value: counts.refused },
     { what: 'controller restarts', value: startsMs.length, most: restartsAsked },
-    ...(cluster.hasK3s ? [await kubernetesRow(hosts, say)] : []),
+    ...(cluster.hasK3s ? await kubernetesRows(hosts, say) : []),
     ...(minutes >= leakMinutesMin ? growthRows(sizes, say) : []),
     { what: 'time without squeue, s', value: seconds(counts.silentMs), isTime: true },
     {
@@ -121,18 +121,23 @@ export async function soak(
   ];
 }
 
-async function kubernetesRow(hosts: readonly Host[], say: (line: string) => void): Promise<Row> {
+async function kubernetesRows(hosts: readonly Host[], say: (line: string) => void): Promise<readonly Row[]> {
   const [first] = hosts as [Host];
+  const health = await attempt(first, 'clusterctl wait --for healthy --timeout 240s');
   // Root needs a kubeconfig on a member that is no server.
-  const script = `clusterctl wait --for healthy --timeout 240s
-umask 077; clusterctl k3s kubeconfig >/root/kubeconfig && kubectl --kubeconfig /root/kubeconfig get nodes`;
-  const { text } = await attempt(first, script);
-  say(text);
-  return {
-    what: 'Kubernetes nodes not ready',
-    value: hosts.length - (text.match(/ Ready /g)?.length ?? 0),
-    most: 0,
-  };
+  const { text } = await attempt(
+    first,
+    'umask 077; clusterctl k3s kubeconfig >/root/kubeconfig && kubectl --kubeconfig /root/kubeconfig get nodes',
+  );
+  say(`${health.text}${text}`);
+  return [
+    { what: 'exit code of "wait --for healthy"', value: health.exitCode, most: 0 },
+    {
+      what: 'Kubernetes nodes not ready',
+      value: hosts.length - (text.match(/ Ready /g)?.length ?? 0),
+      most: 0,
+    },
+  ];
 }
 
 /** Compares the second quarter of the soak with the last. The least value of each counts, because a leak raises the floor. */
