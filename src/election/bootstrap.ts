@@ -26,6 +26,10 @@ type ClusterDecision =
 const keepOneCluster =
   'Choose which cluster to keep. On each node of the other cluster, stop the agent, move its data folder aside, and start the agent again';
 
+/** True if a cluster has only its founder and no roles. It can then join a preferred cluster, which a second node would prevent. */
+export const mayStillYield = ({ nodes, removed, assignments }: ClusterState): boolean =>
+  assignments.length === 0 && Object.keys(nodes).length + Object.keys(removed).length === 1;
+
 /** Tracks what a node knows about other nodes and their clusters, and decides whether the node should create or leave a cluster. */
 export class Discovery {
   readonly #id: string;
@@ -36,8 +40,8 @@ export class Discovery {
   /** IDs of the members that have no cluster, and the time at which that set last changed. */
   #newMembers = '';
   #stableSinceMs: number;
-  /** When this node started up without a cluster, or when it last left a cluster. */
-  #withoutClusterSinceMs: number;
+  /** When this node began to look for peers: when it got their addresses, or when it last left a cluster. */
+  #lookingSinceMs: number;
   /** When this node became leaderless; infinity while it has a leader or belongs to no cluster. */
   #leaderlessSinceMs: number;
   /** When to check again whether another cluster has replaced this node's cluster. */
@@ -49,7 +53,7 @@ export class Discovery {
     this.#id = id;
     this.#policy = policy;
     this.#stableSinceMs = nowMs;
-    this.#withoutClusterSinceMs = nowMs;
+    this.#lookingSinceMs = nowMs;
     this.#leaderlessSinceMs = nowMs;
     this.#yieldAtMs = nowMs + leaderlessBeforeYieldMs;
   }
@@ -91,6 +95,8 @@ export class Discovery {
     this.#members = members.map(member =>
       this.#abandoned.has(member.clusterId) ? { ...member, clusterId: '' } : member,
     );
+    // A busy machine needs seconds to listen and to list its peers, which cannot answer before that.
+    if (awaitsStrangers && !this.#awaitsStrangers) this.#lookingSinceMs = nowMs;
     this.#awaitsStrangers = awaitsStrangers;
     const newMembers = this.#newNodes().sort().join(' ');
     if (newMembers !== this.#newMembers) this.#stableSinceMs = nowMs;
@@ -131,7 +137,7 @@ export class Discovery {
     if (this.#policy.kind === 'expect' && fresh.length < this.#policy.nodes)
       return `waiting for ${this.#policy.nodes} new nodes, ${fresh.length} found so far (bootstrap is "expect")`;
     const aloneMs = others.length === 0 && this.#awaitsStrangers ? aloneMaxMs : 0;
-    if (nowMs < Math.max(this.#withoutClusterSinceMs + aloneMs, this.#stableSinceMs + discoveryWindowMs))
+    if (nowMs < Math.max(this.#lookingSinceMs + aloneMs, this.#stableSinceMs + discoveryWindowMs))
       return 'looking for peers';
     const founder = [this.#id, ...fresh].sort()[0] ?? this.#id;
     if (founder === this.#id) return undefined;
@@ -192,7 +198,7 @@ export class Discovery {
     this.#abandoned.add(clusterId);
     this.advise(this.#members, this.#awaitsStrangers, nowMs);
     this.#stableSinceMs = nowMs;
-    this.#withoutClusterSinceMs = nowMs;
+    this.#lookingSinceMs = nowMs;
     this.#leaderlessSinceMs = Number.POSITIVE_INFINITY;
   }
 

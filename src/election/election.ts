@@ -4,7 +4,7 @@ import { applyCommand } from '../model/state/apply-command.ts';
 import { type ClusterState, clusterVersionMax, emptyState } from '../model/state/cluster-state.ts';
 import type { Command } from '../model/state/command.ts';
 import { versionNeeded } from '../model/state/versions.ts';
-import { Discovery, type FoundingPolicy } from './bootstrap.ts';
+import { Discovery, type FoundingPolicy, mayStillYield } from './bootstrap.ts';
 import type { Entry } from './entry.ts';
 import { expulsionOf } from './expulsion.ts';
 import { LeaderTasks } from './leader-tasks.ts';
@@ -239,7 +239,8 @@ export class Election {
         this.#observers.noticed(from, message, raft, nowMs);
         break;
       case 'fetch-request':
-        this.#observers.requested(from, message.nextIndex, raft);
+        // A new node belongs to the first cluster whose log it gets, even before it is admitted.
+        if (!mayStillYield(this.state)) this.#observers.requested(from, message.nextIndex, raft);
         break;
       case 'fetch-reply':
         this.#observers.fetched(from, message, raft, nowMs);

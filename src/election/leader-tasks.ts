@@ -3,11 +3,13 @@ import { isApproved } from '../model/state/admission.ts';
 import type { ClusterState } from '../model/state/cluster-state.ts';
 import type { Command } from '../model/state/command.ts';
 import { mayRaiseVersion } from '../model/state/versions.ts';
+import { mayStillYield } from './bootstrap.ts';
 import {
   admissionBurst,
   admissionProofMs,
   admissionRefillMs,
   caughtUpLagMax,
+  discoveryWindowMs,
   formerSelfWaitMs,
   handOverRetryMaxMs,
   handOverRetryMinMs,
@@ -81,13 +83,15 @@ export class LeaderTasks {
     for (const newcomer of this.#newcomers(raft, state)) {
       const { id: node, name, clusterVersion, tags } = newcomer;
       if (clusterVersion < state.clusterVersion || !isApproved(state, node)) continue;
+      const hereForMs = nowMs - (this.#conditions.get(node)?.sinceMs ?? nowMs);
+      // The newcomer, or the next node to answer, may know a cluster that this one should join.
+      if (mayStillYield(state) && hereForMs < discoveryWindowMs) continue;
       // A member that was renamed may be reinstalled under either name.
       const namesakes = [...(byName.get(name) ?? []), ...(byGivenName.get(name) ?? [])];
       const former = namesakes.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
         // The newcomer looks like a reinstalled member, so wait until that member is declared dead and can be replaced. If the member stays
         // alive, the newcomer is a different machine that has a cloned disk or lacks a unique serial number.
-        const hereForMs = nowMs - (this.#conditions.get(node)?.sinceMs ?? nowMs);
         if (!former.alive || hereForMs < formerSelfWaitMs) continue;
       }
       if (!this.#mayAdmit(node, nowMs)) continue;

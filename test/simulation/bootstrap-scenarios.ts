@@ -48,6 +48,25 @@ inWorld('S52: an isolated node later joins the larger cluster', 4, 30, async wor
   await world.settleDown();
 });
 
+inWorld('S52d: a node that founded alone hears a new node before the larger cluster', 5, 100, async world => {
+  const [loner, fresh] = [world.machine(3), world.machine(4)];
+  const old = world.machines.slice(0, 3);
+  await formedBy(world, old);
+  const larger = clusterIdOf(world.machine(0));
+  // An agent on an overloaded machine can be deaf for longer than it waits for its peers.
+  world.isolate(loner);
+  world.boot(loner);
+  await world.runUntil(() => clusterIdOf(loner) !== '', 30_000, 'it founds its own cluster');
+  world.network.healAll();
+  for (const late of [loner, fresh])
+    for (const { address } of old) world.network.stall(late.address, address, world.random() * 2000);
+  world.boot(fresh);
+  await world.runUntil(() => allAdmitted(world), 60_000, 'all five nodes are in one cluster');
+  for (const machine of world.machines)
+    assert.equal(clusterIdOf(machine), larger, 'the larger cluster has stayed');
+  await world.settleDown();
+});
+
 inCluster('S55: member tables become equal after leaves, crashes and restarts', 6, 40, async world => {
   const stable = world.machines.slice(0, 2);
   for (let round = 0; round < 12; round++) {

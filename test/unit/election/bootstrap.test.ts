@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { Discovery, type FoundingPolicy } from '../../../src/election/bootstrap.ts';
 import { Election } from '../../../src/election/election.ts';
 import type { Entry, Payload } from '../../../src/election/entry.ts';
-import { discoveryWindowMs, leaderlessBeforeYieldMs } from '../../../src/election/limits.ts';
+import { aloneMaxMs, discoveryWindowMs, leaderlessBeforeYieldMs } from '../../../src/election/limits.ts';
 import type { ElectionEffect, MemberAdvice } from '../../../src/election/messages.ts';
 import { nothingSaved } from '../../../src/election/replica.ts';
 import { member } from './member-advice.ts';
@@ -64,6 +64,14 @@ test('a node that waits for a cluster sleeps between its checks', () => {
   for (let nowMs = 0; nowMs < 60_000; nowMs = Math.max(nowMs + 1, election.nextWakeMs()), ticks++)
     election.step({ kind: 'tick' }, nowMs);
   assert.ok(ticks <= 60_000 / discoveryWindowMs + 1, `${ticks} ticks in a minute`);
+});
+
+test('a node that is slow to start still gives its peers the whole time to answer', () => {
+  const discovery = new Discovery('a', { kind: 'auto' }, 0);
+  const listensAtMs = aloneMaxMs - 1;
+  discovery.advise([member('a', '')], true, listensAtMs);
+  assert.equal(discovery.waitsFor(listensAtMs + aloneMaxMs - discoveryWindowMs), 'looking for peers');
+  assert.equal(discovery.waitsFor(listensAtMs + aloneMaxMs), undefined);
 });
 
 /** Creates a node that `v` has admitted to its cluster. The cluster has no role assignments. */
