@@ -66,7 +66,9 @@ export class Guide<File extends keyof typeof runBy> {
       const asks = first.exitCode === 2 && /confirmation/.test(first.stderr);
       const { exitCode, stdout, stderr } = asks ? await shell(`${exports}${line} --yes`) : first;
       output += `$ ${line}\n${stdout}${stderr}`;
-      assert.ok(exitCode === 0 || exitCode === mayExitWith, `${output}exit code ${exitCode}`);
+      // The summary of a run keeps only the first lines of an error.
+      const failure = `"${line}" exited with ${exitCode}: ${stderr}\n${output}`;
+      assert.ok(exitCode === 0 || exitCode === mayExitWith, failure);
       // Each command has its own shell, so repeat the exports.
       if (line.startsWith('export ')) exports += `${line}; `;
       this.#remaining.delete(command);
