@@ -215,6 +215,24 @@ test('a step is killed if it keeps losing many processes for lack of memory, but
   assert.deepEqual([...new Set(killed)], [stepGroup(1)]);
 });
 
+test('a step that loses its processes slowly is killed only if it also waits for memory all the time', async () => {
+  const { host, killed, viewAt } = await machineWithJobs();
+  const group = outOfMemoryGroup();
+  for (let seconds = 0; seconds <= 600; seconds += 10) {
+    const steps = [
+      { job: 1, kills: seconds / 5, percent: 97.59 },
+      { job: 2, kills: seconds / 5, percent: 20 },
+      { job: 3, kills: seconds / 10, percent: 99.93 },
+    ];
+    for (const { job, kills, percent } of steps) {
+      host.put(`${stepGroup(job)}/memory.events`, `oom_kill ${kills}\n`);
+      host.put(`${stepGroup(job)}/memory.pressure`, `some avg10=${percent} avg60=0.00\nfull avg10=0.00\n`);
+    }
+    await group.pass(host, viewAt(seconds), () => {});
+  }
+  assert.deepEqual([...new Set(killed)], [stepGroup(1)]);
+});
+
 /** A machine on which job 1 does not end. `passAt` runs a pass at a time of the monotonic clock, in seconds. */
 async function machineWithStuckJob() {
   const { host, killed } = await machineWithJobs();

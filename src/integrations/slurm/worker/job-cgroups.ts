@@ -11,13 +11,31 @@ import { folders } from '../names.ts';
 
 /** A job may lose some programs for lack of memory and go on, as on any cluster. A fork bomb loses several each second. */
 const stormKills = 50;
+/** On a slow machine, it loses only about twenty each minute, because all its processes wait for memory. */
+const stalledStormKills = 10;
+const stalledPercent = 90;
 const stormWindowMs = 60_000;
 /** The count must have risen at this many passes, because a large pool of workers can also die in one burst. */
 const stormRises = 3;
 const passMs = 10_000;
 
-const isStorm = (counts: readonly number[]) =>
-  Math.max(...counts) - Math.min(...counts) >= stormKills && new Set(counts).size > stormRises;
+interface Sample {
+  readonly atMs: number;
+  /** How many processes the kernel has killed for lack of memory. */
+  readonly kills: number;
+  /** Whether the step has waited for memory nearly all the time. */
+  readonly isStalled: boolean;
+}
+
+function hasRisenBy(killsMin: number, samples: readonly Sample[]): boolean {
+  const counts = samples.map(each => each.kills);
+  return Math.max(...counts) - Math.min(...counts) >= killsMin && new Set(counts).size > stormRises;
+}
+
+function isStorm(samples: readonly Sample[]): boolean {
+  const stalled = samples.filter(each => each.isStalled);
+  return hasRisenBy(stormKills, samples) || hasRisenBy(stalledStormKills, stalled);
+}
 
 /** Whether the scope for jobs has gone. slurmd creates it only when it starts, and cannot run any job without it. */
 export async function hasLostScope(host: Host): Promise<boolean> {
@@ -50,20 +68,23 @@ export async function killPrograms(host: Host, job: string): Promise<void> {
   for (const group of await stepGroups(host, job)) await kill(host, group);
 }
 
-/** Returns how many processes the kernel has killed for lack of memory; undefined if the step has just ended. */
-async function killsIn(host: Host, group: string): Promise<number | undefined> {
-  const events = await textOrEmpty(host, `${group}/memory.events`).catch(error => {
-    if (error.code === 'ENODEV') return '';
-    throw error;
-  });
-  const [, count] = /^oom_kill (\d+)/m.exec(events) ?? [];
-  return count === undefined ? undefined : Number(count);
+/** Returns undefined if the step has just ended. A kernel without pressure stall information (accounting/psi) never reports a stall. */
+async function sampleOf(host: Host, group: string, atMs: number): Promise<Sample | undefined> {
+  const read = (name: string) =>
+    textOrEmpty(host, `${group}/${name}`).catch(error => {
+      if (['ENODEV', 'ENOTSUP'].includes(error.code)) return '';
+      throw error;
+    });
+  const [, kills] = /^oom_kill (\d+)/m.exec(await read('memory.events')) ?? [];
+  const [, percent = 0] = /^some avg10=([\d.]+)/m.exec(await read('memory.pressure')) ?? [];
+  if (kills === undefined) return undefined;
+  return { atMs, kills: Number(kills), isStalled: Number(percent) >= stalledPercent };
 }
 
 /** Ends each step that starts processes as fast as the kernel kills them. SLURM then reports it as out of memory. Needs no working slurmd. */
 export function outOfMemoryGroup(): RoleGroup {
-  /** The number of kills in each step at the last passes, oldest first. */
-  let history = new Map<string, readonly { readonly atMs: number; readonly kills: number }[]>();
+  /** The samples of each step at the last passes, oldest first. */
+  let history = new Map<string, readonly Sample[]>();
   return {
     name: 'out-of-memory',
     isBackground: true,
@@ -72,14 +93,14 @@ export function outOfMemoryGroup(): RoleGroup {
       const groups = confines(view) ? await stepGroups(host) : [];
       history = new Map([...history].filter(([group]) => groups.includes(group)));
       for (const group of groups) {
-        const kills = await killsIn(host, group);
-        if (kills === undefined) continue;
+        const sample = await sampleOf(host, group, view.wallMs);
+        if (sample === undefined) continue;
         const recent = (history.get(group) ?? []).filter(
           ({ atMs }) => Math.abs(view.wallMs - atMs) <= stormWindowMs,
         );
-        const samples = [...recent, { atMs: view.wallMs, kills }];
+        const samples = [...recent, sample];
         history.set(group, samples);
-        if (!isStorm(samples.map(each => each.kills))) continue;
+        if (!isStorm(samples)) continue;
         const message = `killing ${group}: it keeps starting processes for which it has no memory`;
         await host.run('logger', ['--tag=clusteros', message], { timeoutMs: commandTimeoutMs });
         await kill(host, group);
