@@ -2,7 +2,7 @@
 
 /** Timeout for k3s to become ready. On startup, k3s unpacks itself, generates certificates and waits for etcd, which can take minutes on a slow disk. */
 export const startDeadlineMs = 300_000;
-/** How long to wait after k3s starts before treating its node as missing. Node registration can take this long on a small machine. */
+/** How long a new kubelet has to register its node before the node counts as deleted. Node registration can take this long on a small machine. */
 export const settleMs = 120_000;
 /** Delay between server restarts when several servers have lost their flannel interface, for example because tailscaled was updated on all of them. */
 export const flannelStaggerMs = 90_000;

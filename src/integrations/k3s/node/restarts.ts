@@ -27,6 +27,8 @@ export class Restarts {
    */
   #soundAtMs: number | undefined;
   #wasReady = false;
+  /** When the kubelet first missed its Node since the last start. */
+  #lacksNodeSinceMs: number | undefined;
   /** The error from the last attempt to reset the datastore. */
   #failure: unknown;
   /** Set if the last start failed before k3s ran. The log then belongs to an earlier run. */
@@ -82,8 +84,10 @@ export class Restarts {
 
   /** True when k3s must restart because its Node was deleted: a kubelet registers its node only when it starts (kubernetes#92769). */
   lacksNode(life: Life): boolean {
-    // Wait for `settleMs` first, because every kubelet logs "node not found" until it has registered its node.
-    return life.nowMs - this.#startedAtMs >= settleMs && this.failure(life) === 'node-object-gone';
+    if (this.failure(life) !== 'node-object-gone') return false;
+    // Every kubelet logs "node not found" until it has registered its node. A slow server needs minutes before it starts its kubelet.
+    this.#lacksNodeSinceMs ??= life.nowMs;
+    return life.nowMs - (this.isStarting ? this.#lacksNodeSinceMs : this.#startedAtMs) >= settleMs;
   }
 
   /**
@@ -105,6 +109,7 @@ export class Restarts {
     this.#startedAtMs = nowMs;
     this.#soundAtMs = nowMs;
     this.#wasReady = false;
+    this.#lacksNodeSinceMs = undefined;
     this.#isFixed = false;
     this.#launchError = undefined;
   }

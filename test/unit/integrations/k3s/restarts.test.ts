@@ -2,7 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { healthyAfterMs, restartFirstMs, restartMaxMs } from '../../../../src/integrations/k3s/limits.ts';
+import {
+  healthyAfterMs,
+  restartFirstMs,
+  restartMaxMs,
+  settleMs,
+} from '../../../../src/integrations/k3s/limits.ts';
 import { Restarts } from '../../../../src/integrations/k3s/node/restarts.ts';
 import { type K3sBench, readyBench } from './bench.ts';
 
@@ -159,6 +164,23 @@ test('the delays between starts double up to a maximum, unless the settings chan
   nowMs += healthyAfterMs + 1;
   restarts.started({ key: 'key', nowMs });
   assert.equal(restarts.waitMs({ key: 'key', nowMs }), restartFirstMs);
+});
+
+test('a kubelet has the whole time to register its node, however late k3s starts it', () => {
+  const restarts = new Restarts();
+  const lacksNodeAt = (nowMs: number) =>
+    restarts.lacksNode({ running: true, key: 'key', output: 'node "atlas" not found', nowMs });
+  for (const startMs of [0, 10 * settleMs]) {
+    restarts.started({ key: 'key', nowMs: startMs });
+    const kubeletMs = startMs + 2 * settleMs;
+    assert.deepEqual(
+      [0, settleMs - 1, settleMs].map(ms => lacksNodeAt(kubeletMs + ms)),
+      [false, false, true],
+    );
+  }
+  restarts.started({ key: 'key', nowMs: 20 * settleMs });
+  restarts.ready(21 * settleMs);
+  assert.ok(lacksNodeAt(22 * settleMs), 'a node that was ready has been deleted');
 });
 
 test('a clock that is set back never delays a start by more than the maximum delay', () => {
