@@ -34,6 +34,8 @@ step('one line on each machine makes a cluster on a tailnet', async t => {
   const first = await succeeds(a, `${key} TAILSCALE_LOGIN_SERVER=${control.url}; ${initLine}`);
   await succeeds(a, 'srun hostname');
   t.diagnostic(`first job ${secondsSince(first.installedAtMs)} s after the installation`);
+  // The line has installed D-Bus. On a machine with cgroups, slurmd does not start without it.
+  await succeeds(a, 'systemctl is-active dbus.socket');
   assert.match(first.text, /without shared homes, because this machine has no kernel of its own/);
   await shareFolders(a);
   let login: Promise<void> | undefined;

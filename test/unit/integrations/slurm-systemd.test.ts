@@ -81,6 +81,8 @@ test('each start of a daemon has its own unit, because job steps may keep the pr
     'clusteros-slurmd-100000',
   ]);
   for (const each of started) assert.match(each, /--service-type=exec .*--property=Delegate=yes /);
+  for (const each of started)
+    assert.match(each, /--property=Wants=dbus.socket --property=After=dbus.socket /);
   assert.match(started.join('\n'), /-- slurmd -D -Z -N atlas /m);
 });
 

@@ -159,6 +159,9 @@ function inOwnUnit(unit: string, command: Command, isProtected: boolean): Comman
     // Job steps must keep running when the unit stops, and slurmd must be able to create its own cgroups.
     'KillMode=process',
     'Delegate=yes',
+    // slurmd asks systemd for its cgroups over D-Bus (cgroup_v2.html). After Debian has installed D-Bus, only the next boot starts it.
+    'Wants=dbus.socket',
+    'After=dbus.socket',
     // These limits match the unit files in the SLURM packages.
     'TasksMax=infinity',
     'LimitNOFILE=131072',
