@@ -19,7 +19,7 @@ const guide = new Guide('faults/k3s/services.test.ts');
 let lab: Lab;
 let site: Site;
 let members: readonly [Host, ...Host[]];
-let backup: { readonly password: string; readonly repository: string };
+let backup: { readonly password: string; readonly repository: Buffer };
 let laptop: Host;
 let ada: Login;
 after(() => site?.stop());
@@ -176,7 +176,8 @@ step("the pod's machine loses power, and the service returns with its data", asy
   await asRoot(lost, 'clusterctl backup set /srv/backup --yes');
   assert.doesNotMatch((await attempt(server, 'clusterctl status')).text, /lacks/);
   const password = await asRoot(server, 'clusterctl backup password');
-  backup = { password, repository: await asRoot(lost, 'tar -czC /srv backup | base64') };
+  await asRoot(lost, 'tar -czC /srv -f backup.tgz backup');
+  backup = { password, repository: readFileSync(lost.outside('/root/backup.tgz')) };
   await lab.powerOff(lost.name);
   const startMs = performance.now();
   await untilServed(survivor);
@@ -192,7 +193,7 @@ step('all machines are lost, and the restore brings both services back', async t
   await lab.stop();
   await startMachines(1);
   const [first] = members;
-  first.writeFile('/root/backup.tgz', Buffer.from(backup.repository, 'base64'));
+  first.writeFile('/root/backup.tgz', backup.repository);
   first.writeFile('/root/password', backup.password, { mode: 0o600 });
   await asRoot(first, `tar -xzC /srv -f backup.tgz; ${initLine}`);
   const startMs = performance.now();
