@@ -88,14 +88,7 @@ function sliceOf(suite: string | undefined, revision: string): Areas {
   const turn = turnOf(stdout.trim(), slices.length);
   const names = slices[turn] ?? [];
   console.log(`commit ${stdout.slice(0, 8)} gets slice ${turn + 1} of ${slices.length}: ${names.join(', ')}`);
-  if (suite === 'faults') {
-    const left = Object.values(suites.faults ?? {})
-      .flat()
-      .filter(file => !Object.keys(faultSeconds).map(fileOf).includes(file));
-    if (left.length > 0)
-      console.log(`in no slice, because test/faults/seconds.json lacks them: ${left.join(', ')}`);
-    return Object.groupBy(names.map(fileOf), file => basename(dirname(file))) as Areas;
-  }
+  if (suite === 'faults') return Object.groupBy(names.map(fileOf), file => basename(dirname(file))) as Areas;
   const replaced = journeysReplacedBy(names, faultSeconds);
   if (replaced.length > 0) console.log(`that slice takes the time of these journeys: ${replaced.join(', ')}`);
   return Object.fromEntries(Object.entries(suites.e2e ?? {}).filter(([name]) => !replaced.includes(name)));

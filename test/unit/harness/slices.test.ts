@@ -1,6 +1,6 @@
 // Tests how test/faults is divided for CI.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import seconds from '../../faults/seconds.json' with { type: 'json' };
 import { fileOf, journeysReplacedBy, slicesOf, turnOf } from '../../harness/slices.ts';
@@ -26,7 +26,7 @@ test('every slice gets its turn', () => {
   assert.equal(turns.size, 40);
 });
 
-test('test/faults/seconds.json names only files that exist', () => {
-  const isGone = (file: string) => !existsSync(`${import.meta.dirname}/../../../${fileOf(file)}`);
-  assert.deepEqual(Object.keys(seconds).filter(isGone), []);
+test('test/faults/seconds.json names every file, so that each gets its turn', () => {
+  const files = globSync('test/{faults/*,simulation}/*.test.ts', { cwd: `${import.meta.dirname}/../../..` });
+  assert.deepEqual(Object.keys(seconds).map(fileOf).sort(), files.sort());
 });
