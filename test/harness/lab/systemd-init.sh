@@ -60,6 +60,16 @@ done
 mkdir -p "$root/etc/slurm"
 printf 'CgroupPlugin=disabled\n' > "$root/etc/slurm/cgroup.conf"
 
+# To give a job its own /tmp, SLURM mounts the job's mount namespace. Linux refuses that unless its ID is higher than that of the host's, and
+# 6.18 gives each processor its own range of 4096 IDs. So use up the current ranges. A real machine has the first namespace, with the lowest ID.
+if [ "$(nproc --all)" -gt 1 ]; then
+  for cpu in $(seq 0 $(($(nproc --all) - 1))); do
+    taskset -c "$cpu" true 2>/dev/null || continue
+    # shellcheck disable=SC2016 # Perl's variable
+    taskset -c "$cpu" perl -e 'require "syscall.ph"; my $CLONE_NEWUTS = 0x04000000; syscall(SYS_unshare(), $CLONE_NEWUTS) for 1 .. 4096'
+  done
+fi
+
 # The host gets its own control group. systemd sees this group as the root, because systemd starts in a new cgroup namespace.
 # Its parent passes on no controllers, so that the host is the same on every computer. Hosts would otherwise pin their jobs to the same cores.
 mount -t cgroup2 -o "$cgroup_options" cgroup2 "$root/mnt"
