@@ -10,6 +10,7 @@ import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadSha
 import { credentialShape } from './kubeconfig.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
+import { grantShape } from './subordinate-ids.ts';
 import { copiedHome, surveyShape as filesSurvey, repairedProject } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
 import { hoursShape, workloadShape } from './workload.ts';
@@ -205,6 +206,8 @@ const machine = {
   'health.connect': request(z.object({ port: z.int().min(1).max(65_535) }), z.boolean()),
   /** The member's own people and groups, and the accounts with these names or IDs. */
   'users.accounts': request(z.object({ keys: list(accountName) }), list(accountShape)),
+  /** The ranges that the member has given out by itself. */
+  'users.subordinateIds': request(none, list(grantShape)),
   /** The account that a person had before the cluster. `otherKeys` counts the lines of authorized_keys that have options. */
   'users.former': request(
     z.object({ name: accountName }),

@@ -123,6 +123,8 @@ export const usersShape = z.strictObject({
     ),
   /** The name that each ID was given to. IDs are never reused, because files keep their owner ID after the user is removed. */
   issued: z.record(z.string().regex(/^\d+$/), name).default({}),
+  /** The UIDs in the order of their subordinate IDs (subordinate-ids.ts). A range is never reused either. */
+  rangeOwners: z.array(id).default([]),
 });
 
 /** A user account. It has no password, so users log in with SSH keys. */
@@ -141,6 +143,7 @@ export const noUsers: UserSettings = {
   projects: [],
   lastId: firstSharedId - 1,
   issued: {},
+  rangeOwners: [],
 };
 
 /** Returns the users with all their groups, including those of their projects. */
@@ -197,7 +200,13 @@ export function settingsFrom(
   const complete = usersShape.safeParse({ users, groups, lastId });
   const owners = accounts.map(({ id, name }) => [id, name]);
   const issued = { ...before.issued, ...data.issued, ...Object.fromEntries(owners) };
-  return complete.success ? { users, groups, projects, lastId, issued } : refusalFrom(complete.error);
+  // A backup's order comes first, because its files carry those IDs.
+  const rangeOwners = [
+    ...new Set([...data.rangeOwners, ...before.rangeOwners, ...users.map(({ uid }) => uid)]),
+  ];
+  return complete.success
+    ? { users, groups, projects, lastId, issued, rangeOwners }
+    : refusalFrom(complete.error);
 }
 
 function projectMistake(

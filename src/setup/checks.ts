@@ -8,6 +8,7 @@ import { type Account, idText, planRenumbering } from '../model/accounts.ts';
 import { defaultSettings, overlaps } from '../model/k3s.ts';
 import { releases, type System } from '../model/releases.ts';
 import { clusterVersionMax } from '../model/state/cluster-state.ts';
+import { type Grant, overlapFix, overlapText, subordinateOverlaps } from '../model/subordinate-ids.ts';
 
 export interface Machine {
   readonly system: System;
@@ -19,6 +20,8 @@ export interface Machine {
   readonly hasOwnK3s: boolean;
   /** Its people, and the accounts that share a name or an ID with an account of the cluster. */
   readonly accounts: readonly Account[];
+  /** The subordinate IDs of its people. */
+  readonly grants: readonly Grant[];
   /** The IPv4 ranges to which the machine has a route. */
   readonly networks: readonly string[];
   readonly wallMs: number;
@@ -124,6 +127,8 @@ function conflictsOf(machine: Machine, cluster: ClusterFacts): readonly Finding[
         : 'change it in the directory service, or in the cluster',
     });
   }
+  for (const each of subordinateOverlaps(machine.grants, [...cluster.users, ...(cluster.reserved ?? [])]))
+    found.push({ why: overlapText(each), fix: overlapFix(each) });
   return found;
 }
 

@@ -4,6 +4,7 @@ import { isGenerated, textOf, textOrEmpty } from '../host/file-text.ts';
 import { accountsOn } from '../host/getent.ts';
 import type { Host } from '../host/host.ts';
 import { systemOf } from '../host/os-release.ts';
+import { localGrants } from '../host/subordinate-ids.ts';
 import { hasSystemd } from '../host/systemd.ts';
 import { isOthers } from '../integrations/k3s/capabilities.ts';
 import { files } from '../integrations/slurm/names.ts';
@@ -26,6 +27,7 @@ export async function inspect(
       (await textOf(host, files.slurmConf)) !== undefined && !(await isGenerated(host, files.slurmConf)),
     hasOwnK3s: await isOthers(host, `${dataDir}/k3s.json`),
     accounts: await accountsOn(host, cluster?.users.flat().map(String) ?? []),
+    grants: await localGrants(host),
     networks: networksIn(await textOrEmpty(host, '/proc/net/route')),
     wallMs,
     freeBytes: Math.min(...rooms.filter(each => each !== undefined)),

@@ -15,9 +15,10 @@ import { isHere } from '../../model/drains.ts';
 import { shortfallOf } from '../../model/file-plan.ts';
 import { homesFolder, isShared, storageInUse } from '../../model/home.ts';
 import { isSystemId, sshKeysMax } from '../../model/limits.ts';
+import { covers, type Grant } from '../../model/subordinate-ids.ts';
 import { noUsers, settingsIn } from '../../model/users.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
-import { surveyAccounts } from '../../reconcile/survey.ts';
+import { surveyAccounts, surveyGrants } from '../../reconcile/survey.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
 import { refuseConflict } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
@@ -60,6 +61,16 @@ export interface AdoptionPlan {
 /** A directory service is asked about this many of the next IDs. */
 const idsAhead = 8;
 
+/** The first ID after `last` that is free, and in nobody's subordinate range. */
+function nextFreeId(last: number, grants: readonly Grant[], isFree: (id: number) => boolean): number {
+  let next = last + 1;
+  for (;;) {
+    const grant = grants.find(each => covers(each, next));
+    if (!grant && !isSystemId(next) && isFree(next)) return next;
+    next = grant ? grant.first + grant.count : next + 1;
+  }
+}
+
 /** @throws Refusal if the person cannot have one UID on all members */
 export async function planAdoption(admin: AdminContext, user: NewUser): Promise<AdoptionPlan> {
   const { name } = user;
@@ -76,8 +87,8 @@ export async function planAdoption(admin: AdminContext, user: NewUser): Promise<
     ...(user.uid ? [user.uid] : []),
     ...Array.from({ length: idsAhead }, (_, at) => given + at + 1),
   );
-  let next = given + 1;
-  while (isSystemId(next) || !isFreeFor(survey, name, next)) next += 1;
+  const grants = [...(await surveyGrants(view, counterpartsOf(admin))).values()].flat();
+  const next = nextFreeId(given, grants, id => isFreeFor(survey, name, id));
   const uid =
     user.uid ?? own.find(id => isFreeFor(survey, name, id) && (issued[id] ?? name) === name) ?? next;
   const plans = [...survey].map(([member, accounts]) => ({

@@ -9,7 +9,6 @@ import type { User, UserSettings } from '../../model/users.ts';
 import { runAccountTool as run } from './account-tool.ts';
 import { releaseAdopted, updateAdopted } from './adoption.ts';
 import { processEndMs } from './limits.ts';
-import { beyondOwnRange } from './reserved-ids.ts';
 
 /** Names of the groups that have the same ID on all machines, such as `video` (Debian policy, 9.2.2). */
 export async function systemGroups(host: Host): Promise<readonly string[]> {
@@ -128,10 +127,11 @@ async function createUser(host: Host, { name, uid, home, shell }: User): Promise
   const gid = (await localGroups(host)).get(name)?.gid;
   if (gid !== undefined && gid !== uid) throw new Error(`the group ${name} already exists with GID ${gid}`);
   if (gid === undefined) await run(host, 'groupadd', ['--gid', String(uid), name]);
-  const options = ['--uid', String(uid), '--gid', name, '--no-create-home', '--home-dir', home];
+  // With --system, useradd gives out no subordinate IDs. They come from the log (subordinate-ids.ts).
+  const options = ['--system', '--uid', String(uid), '--gid', name, '--no-create-home', '--home-dir', home];
   try {
     // Without PAM, sshd refuses even the keys of an account whose password is the default, "!".
-    await run(host, 'useradd', [...options, ...beyondOwnRange, '--password', '*', '--shell', shell, name]);
+    await run(host, 'useradd', [...options, '--password', '*', '--shell', shell, name]);
   } catch (error) {
     if (gid === undefined && !(await localUser(host, name))) await run(host, 'groupdel', [name]);
     throw error;

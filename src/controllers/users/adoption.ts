@@ -6,6 +6,7 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { placesOf } from '../../host/renumber.ts';
+import { localGrants } from '../../host/subordinate-ids.ts';
 import { hasDesktop, runAsUser } from '../../host/systemd.ts';
 import { Task } from '../../host/tasks.ts';
 import { planRenumbering, type Renumbering, renumberingText } from '../../model/accounts.ts';
@@ -79,6 +80,7 @@ async function formerAccount(host: Host, listFile: string, name: string) {
 export function adoptionRequests(listFile: string, currentView: Context['view']): RequestHandlers {
   return {
     'users.accounts': (host, { keys }) => accountsOn(host, keys),
+    'users.subordinateIds': host => localGrants(host),
     async 'users.former'(host, { name }) {
       const account = await formerAccount(host, listFile, name);
       if (!account) return null;

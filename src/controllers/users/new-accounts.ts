@@ -7,10 +7,11 @@ import { firstUserId } from '../../host/limits.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
 import { placeholderFor } from '../../model/accounts.ts';
 import { foreignHomeText } from '../../model/home.ts';
-import { isSystemId } from '../../model/limits.ts';
+import { containerIds, isSystemId } from '../../model/limits.ts';
 import { isPublicKey } from '../../model/public-key.ts';
 import type { Refused } from '../../model/schema.ts';
-import type { User, UserSettings } from '../../model/users.ts';
+import { covers } from '../../model/subordinate-ids.ts';
+import type { Group, User, UserSettings } from '../../model/users.ts';
 
 /** The accounts of the cluster's daemons. They are listed because this member may not have the packages that another member has. */
 const daemonAccounts: readonly string[] = ['root', 'slurm', 'munge', 'mysql', 'statd', 'sshd', 'nobody'];
@@ -53,6 +54,10 @@ export async function refusalOf(
         `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`,
       );
   }
+  const isNew = ({ gid }: Group) => !before.groups.some(each => each.gid === gid);
+  const reserved = after.groups.find(each => isNew(each) && covers(containerIds, each.gid));
+  if (reserved)
+    return { refused: `GID ${reserved.gid} is reserved for containers: choose a GID below 60000` };
   for (const [index, { name }] of after.projects.entries()) {
     if (before.projects.some(each => each.name === name)) continue;
     // A member accepts its own group of that name, if it is a system group.

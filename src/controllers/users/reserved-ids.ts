@@ -21,9 +21,6 @@ const settingsFiles = [
   },
 ];
 
-/** useradd gives subordinate IDs, which containers need, only to accounts up to UID_MAX. */
-export const beyondOwnRange = ['--key', 'UID_MAX=60000'];
-
 /** Appends the limits, or takes them away again. A machine whose own accounts begin above them gets none. */
 export async function reserveRange(host: Host, isWanted: boolean): Promise<void> {
   for (const { path, lines, lowest } of settingsFiles) {

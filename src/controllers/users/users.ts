@@ -7,6 +7,7 @@ import { isMounted } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { entriesAt } from '../../host/owners.ts';
 import { advancePlan, savePlan } from '../../host/renumber.ts';
+import { localGrants } from '../../host/subordinate-ids.ts';
 import { queuedJobs } from '../../integrations/slurm/controller/submitters.ts';
 import { counted } from '../../model/counted.ts';
 import { isShared, projectsFolder, storageInUse } from '../../model/home.ts';
@@ -37,6 +38,7 @@ import { keepMemberSsh, ownHostKey, sshMembers } from './member-ssh.ts';
 import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
 import { dropPlaceholders, keepPlaceholders, reserveRange } from './reserved-ids.ts';
 import { loginProblems, matchSshKeys, removeSshKeys, sshdFiles, withSshKeys } from './ssh-keys.ts';
+import { keepGrants, overlapRefusal, overlapsOn } from './subordinate-ids.ts';
 
 const service = 'users';
 /** Interval between passes while all is well. A pass runs sshd, and several programs for each user. */
@@ -44,7 +46,7 @@ const accountsRestMs = 120_000;
 
 /** Changes when somebody edits the accounts, or who may log in, on this machine. */
 const accountFiles = async (host: Host) =>
-  `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}${await sshdFiles(host)}`;
+  `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}${await sshdFiles(host)}${JSON.stringify(await localGrants(host))}`;
 
 export function usersController({
   configDir,
@@ -66,6 +68,7 @@ export function usersController({
       const problems = await matchAccounts(host, listFile, noUsers);
       if (problems.length > 0) throw new Error(problems.join('; '));
       await dropPlaceholders(host, noUsers);
+      await keepGrants(host, noUsers, []);
       await reserveRange(host, false);
       return '';
     },
@@ -90,8 +93,12 @@ const settingsValidator = (counterparts: Context['counterparts']): SettingsValid
     const after = settingsFrom(wanted, before, name => system.includes(name));
     if ('refused' in after) return after;
     // A backup says whose files they are, and may have keys that 0.2.0 accepted although they are incomplete.
+    const newcomerRefusal = async () =>
+      reusedId(before, after) ??
+      keyRefusal(before, after) ??
+      (await overlapRefusal(view, counterparts, before, after));
     const refusal =
-      (context?.isRestored ? undefined : (reusedId(before, after) ?? keyRefusal(before, after))) ??
+      (context?.isRestored ? undefined : await newcomerRefusal()) ??
       (await refusalOf(host, before, after, await hasHomes(host, view)).catch(error => ({
         refused: messageOf(error),
       })));
@@ -200,8 +207,10 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
     renumber: user.renumber && renumbering !== '',
   }));
   problems.push(...(await matchAccounts(host, listFile, { ...wanted, users: all }, hasHome)));
-  const clashes = (await keepPlaceholders(host, wanted).catch(noted)) ?? [];
+  const reused = (await keepPlaceholders(host, wanted).catch(noted)) ?? [];
   const users = await present();
+  await keepGrants(host, wanted, users).catch(noted);
+  const clashes = [...reused, ...(await overlapsOn(host, wanted))];
   await markVerified(host, users);
   await matchSudo(host, users);
   const homes = await matchHomes(host, users, entries !== undefined);

@@ -223,9 +223,13 @@ test('system accounts, their IDs and their groups are refused, and a group for a
   host.put('/etc/passwd', `${host.text('/etc/passwd')}games:x:5:60::/:\n`);
   host.folders.set('/cluster/home/bea', { mode: 0o777, owner: '1000' });
   const answerTo = async (user: object) => {
-    const validated = await integration.settings.validate(host, { settings: {} } as ClusterView, {
-      users: [user],
-    });
+    const validated = await integration.settings.validate(
+      host,
+      { settings: {}, nodes: [] } as unknown as ClusterView,
+      {
+        users: [user],
+      },
+    );
     return 'refused' in validated ? validated.refused : validated.changes.join('; ');
   };
   for (const name of ['root', 'slurm', 'munge', 'games', 'video'])
