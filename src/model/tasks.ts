@@ -61,6 +61,8 @@ export const copiedHome = z.object({ isFirst: z.boolean(), folder: text, skipped
 export const repairedProject = z.object({
   changed: count,
   withheld: count,
+  /** Entries of root and of system accounts, which stay as they are. */
+  ofSystem: count,
   failed: count,
   cause: text,
   repositories: list(text),

@@ -3,6 +3,7 @@
 import { chmodSync, chownSync, type Stats } from 'node:fs';
 import { copyAttribute } from '../host/libc.ts';
 import { bytesOf } from '../host/raw-paths.ts';
+import { isPerson } from '../model/accounts.ts';
 import { projectsFolder } from '../model/folders.ts';
 import { messageOf } from '../model/service-error.ts';
 import type { InputOf, OutputOf } from '../model/tasks.ts';
@@ -25,12 +26,17 @@ export async function repairProject(
   using top = Folder.open(`${topOf(shared)}/projects/${project}`);
   if (top.stats.uid !== 0 || top.stats.gid !== gid)
     throw new Error(`${projectsFolder}/${project} does not belong to the project: run "clusterctl status"`);
-  const result = { changed: 0, withheld: 0, failed: 0, cause: '', repositories: [] as string[] };
+  const result = { changed: 0, withheld: 0, ofSystem: 0, failed: 0, cause: '', repositories: [] as string[] };
   let seen = 0;
 
-  /** Returns false if only the owner may decide: she has closed the entry, or it may have a second name outside of the project. */
+  /** Returns false if the entry is the system's, or only its owner may decide: she has closed it, or it may have a name outside of the project. */
   function share(path: Buffer, stats: Stats): boolean {
     if (stats.gid === gid && (stats.mode & 0o7777) === sharedMode(stats)) return true;
+    // Root puts files there that the members may read but not change.
+    if (!isPerson(stats.uid)) {
+      result.ofSystem += 1;
+      return false;
+    }
     const isOwners =
       (stats.mode & (stats.gid === gid ? 0o044 : 0o004)) === 0 || (stats.isFile() && stats.nlink > 1);
     if (isOwners && askerUid !== stats.uid) {

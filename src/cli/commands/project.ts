@@ -85,13 +85,15 @@ async function repair(session: Session, name: string): Promise<number> {
     result = await ask();
     return result.state === 'running' ? `repairing: ${result.text}` : undefined;
   });
-  const { state, text, changed, withheld, failed, cause, repositories } = result;
+  const { state, text, changed, withheld, ofSystem, failed, cause, repositories } = result;
   if (state !== 'done') throw new CliError(exitCode.failed, text);
   const lines = [
     `Shared ${counted(changed, 'file')} with the members of ${name}.`,
     ...(await trust(session, repositories)).map(path => `Your git now trusts ${path}.`),
     withheld > 0 &&
       `Left out ${withheld} that are private or have a second name. To share them, their owners run this command.`,
+    ofSystem > 0 &&
+      `Left out ${ofSystem} that belong to root. To share them, root gives them to a member with "chown -R" first.`,
     failed > 0 && `Could not change ${failed} (${cause}).`,
   ];
   for (const line of lines) if (line) note(session.shell, line);

@@ -159,23 +159,38 @@ step('the partition gpu, seff and scrontab work', async () => {
   await ada('scrontab -r');
 });
 
-step("a repair follows no link, and leaves an owner's private files to her", async () => {
-  const project = '/cluster/projects/vision';
-  await ada(
-    `touch outside; mkdir closed; cd ${project}; ln -s ~/outside ~/closed .; install -m 600 /dev/null private; install -m 4755 /bin/true tool`,
-  );
-  const modes = `stat -c %a ~ada/outside ~ada/closed ${project}/private ${project}/tool | xargs`;
-  const before = await shell(people.a, modes);
-  assert.match(await as('bob', 'clusterctl project repair vision'), /Shared 1 file .*Left out 1 /s);
-  assert.equal(await shell(people.a, modes), before.replace('4755', '775'));
-  await ada('clusterctl project repair vision');
-  assert.match(await shell(people.a, modes), / 660 775/);
-  await shell(people.a, 'clusterctl user add eve --ssh-key /root/key.pub');
-  assert.match(
-    await as('eve', 'clusterctl project repair vision || echo $?'),
-    /only the members of vision.*\n4\n$/s,
-  );
-});
+step(
+  "a repair follows no link, and leaves an owner's private files to her, and root's as they are",
+  async () => {
+    const project = '/cluster/projects/vision';
+    await ada(
+      `touch outside; mkdir closed; cd ${project}; ln -s ~/outside ~/closed .; install -m 600 /dev/null private; install -m 4755 /bin/true tool`,
+    );
+    const modes = `stat -c %a ~ada/outside ~ada/closed ${project}/private ${project}/tool | xargs`;
+    const before = await shell(people.a, modes);
+    assert.match(await as('bob', 'clusterctl project repair vision'), /Shared 1 file .*Left out 1 /s);
+    assert.equal(await shell(people.a, modes), before.replace('4755', '775'));
+    await ada('clusterctl project repair vision');
+    assert.match(await shell(people.a, modes), / 660 775/);
+    await shell(
+      people.a,
+      `cd ${project}; install -d -m 755 data; install -m 644 /dev/null data/set; install -m 644 /dev/null rules`,
+    );
+    assert.match(await ada('clusterctl project repair vision'), /Left out 2 that belong to root/);
+    assert.equal(
+      await shell(
+        people.a,
+        `clusterctl project repair vision; cd ${project}; stat -c %a data data/set rules | xargs`,
+      ),
+      '2755 644 644\n',
+    );
+    await shell(people.a, 'clusterctl user add eve --ssh-key /root/key.pub');
+    assert.match(
+      await as('eve', 'clusterctl project repair vision || echo $?'),
+      /only the members of vision.*\n4\n$/s,
+    );
+  },
+);
 
 step('a job that is requeued to its rebooted node runs there', async () => {
   const { lab, a, b, c } = people;

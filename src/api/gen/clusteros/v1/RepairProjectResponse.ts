@@ -11,6 +11,7 @@ export interface RepairProjectResponse {
   'failed'?: (number | string | Long);
   'cause'?: (string);
   'repositories'?: readonly (string)[];
+  'ofSystem'?: (number | string | Long);
 }
 
 export interface RepairProjectResponse__Output {
@@ -21,4 +22,5 @@ export interface RepairProjectResponse__Output {
   'failed': (number);
   'cause': (string);
   'repositories': (string)[];
+  'ofSystem': (number);
 }
