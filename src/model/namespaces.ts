@@ -1,7 +1,7 @@
 // Which Kubernetes namespace belongs to which user or project, and with which IDs its pods use the shared folders. Pure.
 import { isShared, projectsFolder, storageInUse } from './home.ts';
 import { firstSharedId } from './limits.ts';
-import { noUsers, settingsIn, type UserSettings } from './users.ts';
+import { noUsers, quotaBytes, settingsIn, type UserSettings } from './users.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export const service = 'namespaces';
@@ -26,6 +26,10 @@ export interface Tenant {
   /** The users who may use the namespace. */
   readonly members: readonly { readonly uid: number; readonly namespace: string }[];
   readonly claims: readonly FolderClaim[];
+  /** Such a user is root anyway, so her pods may be. A project never has it. */
+  readonly hasSudo: boolean;
+  /** Its quota in the shared folders; 0 if it has the default. */
+  readonly quotaBytes: number;
 }
 
 const label = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
@@ -39,6 +43,8 @@ function namespaceOf({ issued }: UserSettings, name: string, id: number): string
   const plain = name.replace(/[^a-z0-9]+/g, '-').replace(/^(kube)?-|-$/g, '');
   return `${plain || 'user'}-${id}`;
 }
+
+const bytesOf = ({ quota }: { readonly quota?: string | undefined }) => (quota ? quotaBytes(quota) : 0);
 
 export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[] {
   const settings = settingsIn(view) ?? noUsers;
@@ -55,37 +61,39 @@ export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[
     const namespace = namespaceOf(settings, name, id);
     const members = users.filter(each => project.members.includes(each.name)).map(asMember);
     const claims = shared({ name: `project-${namespace}`, path: `${projectsFolder}/${name}` });
-    return [{ kind: 'project', name, namespace, id, gids: [id], members, claims }];
+    return [
+      {
+        kind: 'project',
+        name,
+        namespace,
+        id,
+        gids: [id],
+        members,
+        claims,
+        hasSudo: false,
+        quotaBytes: bytesOf(project),
+      },
+    ];
   });
   const people = users.map((user): Tenant => {
     const { name, namespace, uid: id, home } = user;
     const own = projects.filter(({ members }) => members.some(({ uid }) => uid === id));
     const gids = [id, ...own.map(each => each.id)];
     const claims = [...shared({ name: 'home', path: home }), ...own.flatMap(each => each.claims)];
-    return { kind: 'user', name, namespace, id, gids, members: [asMember(user)], claims };
+    return {
+      kind: 'user',
+      name,
+      namespace,
+      id,
+      gids,
+      members: [asMember(user)],
+      claims,
+      hasSudo: user.groups.includes('sudo'),
+      quotaBytes: bytesOf(user),
+    };
   });
   // A GID that an administrator has chosen may also be the UID of a machine's own account.
   return [...people, ...projects.map(each => (each.id < firstSharedId ? { ...each, claims: [] } : each))];
-}
-
-/** `count` is a power of two, and divides `first`. */
-export interface IdBlock {
-  readonly first: number;
-  readonly count: number;
-}
-
-const blockSize = 256;
-
-/** The UIDs that people can act with: their own, and their projects'. They include those of the next users, because a container keeps the rules with which it started. */
-export function loginIds(view: Pick<ClusterView, 'settings'>): readonly IdBlock[] {
-  const { lastId } = settingsIn(view) ?? noUsers;
-  const next = lastId + 1 - ((lastId + 1) % blockSize);
-  return [
-    ...tenantsIn(view)
-      .filter(({ id }) => id < next)
-      .map(({ id }) => ({ first: id, count: 1 })),
-    ...[next, next + blockSize].map(first => ({ first, count: blockSize })),
-  ];
 }
 
 /** The report of the member that keeps the namespaces. */

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { fstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { runInNewContext } from 'node:vm';
 import { parse, stringify } from 'yaml';
 import { type Kubeconfig, kubeconfigShape, mergedKubeconfig, ownersFix } from '../model/kubeconfig.ts';
 import type { InputOf } from '../model/tasks.ts';
@@ -9,6 +10,12 @@ import { asAccount, Folder } from './folder.ts';
 import { codeOf } from './work.ts';
 
 const bytesMax = 2 ** 20;
+/** An ordinary file takes milliseconds. One with 100,000 keys takes minutes, in which the next users would get nothing. */
+const parseTimeoutMs = 2000;
+
+/** Only the vm module can interrupt a function that never waits. @throws Error after {@link parseTimeoutMs} */
+const inTime = <Result>(work: () => Result): Result =>
+  runInNewContext('work()', { work }, { timeout: parseTimeoutMs });
 
 /** Resolves with a message for each file that it could not write. */
 export async function writeKubeconfigs({ files }: InputOf<'write-kubeconfigs'>): Promise<readonly string[]> {
@@ -19,7 +26,7 @@ export async function writeKubeconfigs({ files }: InputOf<'write-kubeconfigs'>):
     } catch (error) {
       if (codeOf(error) === 'ENOENT') return `waiting for the folder ${home}`;
       // The parser's message could quote a key from the file.
-      const why = codeOf(error).startsWith('E') ? codeOf(error) : 'not a plain kubeconfig';
+      const why = /^E[A-Z]+$/.test(codeOf(error)) ? codeOf(error) : 'not a plain kubeconfig';
       return `cannot write ${home}/.kube/config (${why}): ${ownersFix}`;
     }
   });
@@ -30,14 +37,15 @@ function addTo(homePath: string, entries: Kubeconfig): void {
   if (!home.entry('.kube')) mkdirSync(home.at('.kube'), { mode: 0o700 });
   using folder = home.child('.kube');
   const text = folder.entry('config') && textIn(folder);
-  const present = text === undefined ? undefined : kubeconfigShape.parse(parse(text) ?? {});
+  const present = text === undefined ? undefined : inTime(() => kubeconfigShape.parse(parse(text) ?? {}));
   const isKnown = (key: 'clusters' | 'users') =>
     entries[key].every(entry => present?.[key].some(each => isDeepStrictEqual(each, entry)));
   // She may have chosen another namespace for the context.
   const contexts = entries.contexts.filter(({ name }) => !present?.contexts.some(each => each.name === name));
   if (isKnown('clusters') && isKnown('users') && contexts.length === 0) return;
+  const merged = inTime(() => stringify(mergedKubeconfig(present, { ...entries, contexts })));
   if (text && contexts.length > 0) replace(folder, 'config.before-clusteros', text);
-  replace(folder, 'config', stringify(mergedKubeconfig(present, { ...entries, contexts })));
+  replace(folder, 'config', merged);
 }
 
 function textIn(folder: Folder): string {

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
+import { covers, podIds } from '../../src/model/subordinate-ids.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, newLab, waitForHealthy } from '../harness/journey.ts';
 import { imageArchive } from '../harness/k3s/images.ts';
 import { missingRealK3s, publishK3s, publishRealK3s } from '../harness/k3s/package.ts';
-import { creating, Login, pod } from '../harness/k3s/people.ts';
+import { claim, creating, Login, pod, podWith } from '../harness/k3s/people.ts';
 import { missingForKernel } from '../harness/kernel/build.ts';
 import type { Host } from '../harness/lab/host.ts';
 import { missingForFleet, Site } from '../harness/release/site.ts';
@@ -72,23 +73,38 @@ kubectl expose pod web --port=80 --type=NodePort -o jsonpath='{..nodePort}'`);
   );
 });
 
-step('no login can reach into a pod that may be root', async () => {
-  const ada = new Login(a, 'ada');
-  const inPod = (script: string) => `kubectl exec shell -- ${script}`;
-  await ada.run(creating(pod('shell', onWorker)));
-  await ada.until(inPod('/usr/bin/setpriv --reuid=999 id -u'), /^999$/m);
-  for (const script of [
-    '/usr/bin/setpriv --reuid=20000 true',
-    'unshare -U true',
-    'mknod /disk b 98 0',
-    'arping -c 1 10.42.0.1',
-  ])
+step('root in a pod is nobody on the machine, and no login can reach it or its local volume', async () => {
+  const [ada, her] = [new Login(a, 'ada'), new Login(d, 'ada')];
+  const inPod = (script: string) => `kubectl exec shell -- sh -ec '${script}'`;
+  const volumes = '/var/lib/rancher/k3s/storage';
+  await her.refused(`ls ${volumes}`, /Permission denied/);
+  // On a server, the provisioner would be simulated.
+  const patch = JSON.stringify({ spec: { template: { spec: onWorker } } });
+  await kubectl(`-n kube-system patch deployment local-path-provisioner -p '${patch}'`);
+  await ada.run(creating(claim('local', { storageClassName: 'local-path' })));
+  await ada.run(creating(podWith('shell', ['local'], onWorker, { command: ['sleep', '2d'] })));
+  await ada.until(inPod('id -u; /usr/bin/setpriv --reuid=20000 id -u'), /^0\n20000\n$/);
+  await ada.run(creating(pod('thief', onWorker, { image: 'thief:1', command: ['sleep', '3d'] })));
+  await ada.until('kubectl exec thief -- id -u', /^20000$/m);
+  for (const days of ['2d', '3d']) {
+    const [pid, uid] = (await asRoot(d, `ps -o pid=,uid:10= $(pgrep -fx 'sleep ${days}') | xargs`)).split(
+      ' ',
+    );
+    assert.ok(covers(podIds, Number(uid)), `the pod has the UID ${uid}`);
+    await her.refused(`ls /proc/${pid}/root/`, /Permission denied/);
+  }
+  for (const script of ['mknod /disk b 98 0', 'arping -c 1 10.42.0.1'])
     await ada.refused(inPod(script), /not permitted/);
-  const securityContext = { allowPrivilegeEscalation: false };
-  await ada.run(
-    creating(pod('thief', { ...onWorker, restartPolicy: 'Never' }, { image: 'thief:1', securityContext })),
+  await ada.run(inPod('cp /usr/bin/setpriv /local; chmod 4755 /local/setpriv'));
+  // Even a login that has the folder open gains nothing.
+  const inVolume = (script: string) => asRoot(d, `cd ${volumes}/ada/local/*; ${script}`);
+  assert.equal(await inVolume('stat -c "%U %a" setpriv'), 'root 4755\n');
+  assert.match(await inVolume('setpriv --reuid=ada sh -c "./setpriv --dump"'), /^euid: 20000$/m);
+  assert.match(
+    await kubectl("get pv -o jsonpath='{..hostPath.path}'"),
+    /storage\/ada\/local\/pvc-/,
+    'the kubelet would apply fsGroup',
   );
-  await ada.until('kubectl get pod thief -o yaml', /reason: StartError/);
   d.writeFile('/root/disk.tar', readFileSync(imageArchive('disk:1')));
   await new Login(d, 'root').refused('k3s ctr images import --local=false disk.tar', /not permitted/);
   assert.doesNotMatch(await asRoot(d, 'k3s ctr plugins list'), /restart/, "it obeys an image's labels");

@@ -1,17 +1,14 @@
 // The namespaces controller: gives the lab's people Kubernetes (README.md).
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { keepFiles } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { type Objects, objectClient } from '../../integrations/k3s/api/objects.ts';
-import { loginCredentials } from '../../integrations/k3s/tenants/credentials.ts';
-import { seccompFile } from '../../integrations/k3s/tenants/names.ts';
+import { authorityOf, loginCredentials } from '../../integrations/k3s/tenants/credentials.ts';
 import { Namespaces } from '../../integrations/k3s/tenants/namespaces.ts';
-import { seccompProfile } from '../../integrations/k3s/tenants/seccomp.ts';
 import { coordinatorOf, readyServers } from '../../integrations/k3s/view.ts';
 import { reportListMax } from '../../model/limits.ts';
-import { apiIp, loginIds, service, tenantsIn } from '../../model/namespaces.ts';
+import { apiIp, service, tenantsIn } from '../../model/namespaces.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { type ClusterView, isOnLoopback } from '../../model/view.ts';
@@ -19,6 +16,7 @@ import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
 import { Kubeconfigs } from './kubeconfigs.ts';
+import { ThrottleGroup } from './throttle-group.ts';
 
 /** A change of the users starts a pass at once. Only new nodes and revoked accounts wait for the next one. */
 const restMs = 30_000;
@@ -30,18 +28,21 @@ export function namespacesController(
   return {
     name: service,
     requests: { 'namespaces.credentials': host => loginCredentials(host, objects) },
-    roleGroups: [new Keeper(objects), machineGroup(), new Kubeconfigs(counterparts)],
-    withdraw: host => prepareMachine(host, undefined).then(() => ''),
+    roleGroups: [
+      new Keeper(objects),
+      machineGroup(),
+      new ThrottleGroup(objects),
+      new Kubeconfigs(counterparts),
+    ],
+    withdraw: host => keepApiAddress(host, false).then(() => ''),
   } satisfies Controller;
 }
 
-/** @param view undefined to remove what is no longer needed */
-async function prepareMachine(host: Host, view: ClusterView | undefined): Promise<void> {
-  await keepFiles(host, { [seccompFile]: view && seccompProfile(loginIds(view)) });
-  // The firewall translates this address. It needs to be on the machine, which may have no route to it otherwise.
-  if (view && !host.interfaceWith(apiIp))
+/** The firewall translates this address. It needs to be on the machine, which may have no route to it otherwise. */
+async function keepApiAddress(host: Host, isWanted: boolean): Promise<void> {
+  if (isWanted && !host.interfaceWith(apiIp))
     await runChecked(host, 'ip', 'address', 'replace', `${apiIp}/32`, 'dev', 'lo', 'scope', 'host');
-  if (!view && host.interfaceWith(apiIp))
+  if (!isWanted && host.interfaceWith(apiIp))
     await runChecked(host, 'ip', 'address', 'delete', `${apiIp}/32`, 'dev', 'lo');
 }
 
@@ -50,7 +51,7 @@ const machineGroup = (): RoleGroup => ({
   name: 'machine',
   restMs: () => restMs,
   async pass(host, view) {
-    if (coordinatorOf(view) && !isOnLoopback(view)) await prepareMachine(host, view);
+    if (coordinatorOf(view) && !isOnLoopback(view)) await keepApiAddress(host, true);
     return [];
   },
 });
@@ -83,7 +84,7 @@ class Keeper implements RoleGroup {
     this.#namespaces ??= new Namespaces(this.#objects);
     try {
       if (view.roleLease.leftMs() === 0) throw new Waiting('lease', 'waiting for a leader');
-      const problems = await this.#namespaces.keep(view);
+      const problems = await this.#namespaces.keep(view, await authorityOf(host));
       const credentials = await loginCredentials(host, this.#objects);
       const lacking = tenantsIn(view).find(
         ({ kind, namespace }) => kind === 'user' && !credentials.some(each => each.namespace === namespace),

@@ -81,3 +81,12 @@ export const podPidsMax = 8192;
 export const certificateWarningMs = 120 * 86_400_000;
 /** How long the coordinator must be unreachable before its role moves. Pods do not need the coordinator, and a move interrupts the join or drain that it is running. */
 export const coordinatorAwayMs = 30_000;
+/** The limits of a person's container that sets none, and requests less. */
+export const containerMemoryGib = 2;
+export const containerDiskGib = 10;
+/** The size of a person's object other than a ConfigMap or a Secret. An ordinary pod has 5 KiB. */
+export const objectKibMax = 128;
+/** The memory of k3s with its container runtime, but without the pods. It is twice what k3s requires of a whole server (docs.k3s.io, requirements). */
+export const k3sMemoryGibMax = 4;
+/** How long after its grace period a forced drain still waits for a pod. The kubelet needs seconds to kill it and unmount its volumes. */
+export const podOverdueMs = 60_000;

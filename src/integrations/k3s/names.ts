@@ -25,6 +25,8 @@ export const caSecret = 'k3s/ca';
 export const apiPort = 6443;
 export const etcdPorts: readonly number[] = [2379, 2380];
 export const kubeletPort = 10_250;
+/** The agent's admission webhook, on localhost. */
+export const throttlePort = 6445;
 /** Ports on which k3s and its components listen only on localhost. */
 export const localPorts: readonly number[] = [
   2381, 2382, 6444, 10_010, 10_248, 10_249, 10_256, 10_257, 10_258, 10_259,
@@ -44,6 +46,10 @@ export const folders = {
   agent: `${data}/agent`,
   containerdSettings: `${data}/agent/etc/containerd`,
   images: `${data}/agent/images`,
+  /** The volumes of the class local-path. */
+  localVolumes: `${data}/storage`,
+  /** Comes first in the PATH of k3s. */
+  ownPrograms: `${data}/clusteros-bin`,
 } as const;
 
 /** True for a container image archive that k3s imports from `folders.images` at startup (docs.k3s.io, airgap). */
@@ -63,6 +69,8 @@ export const files = {
   keptToken: `${data}/server/token`,
   tombstone: `${data}/server/db/etcd/tombstone`,
   authority: `${data}/server/tls/server-ca.crt`,
+  apiCertificate: `${data}/server/tls/serving-kube-apiserver.crt`,
+  apiKey: `${data}/server/tls/serving-kube-apiserver.key`,
   /**
    * Manifest of the StorageClass for the shared home folders. k3s applies all files in the manifests folder (docs.k3s.io,
    * installation/packaged-components).
@@ -87,6 +95,8 @@ export const serverLabels = ['node-role.kubernetes.io/control-plane', 'node-role
 export const podGpusComment = 'gpus-for-pods';
 /** The label of a node whose pods may use its GPUs. */
 export const podGpusLabel = 'clusteros.io/pod-gpus';
+/** The label of a node whose kernel can run pods in user namespaces. */
+export const userNamespacesLabel = 'clusteros.io/user-namespaces';
 /** Prefix of the labels that hold a member's tags. */
 export const tagPrefix = 'tag.clusteros.io/';
 /** Kubernetes' standard label for a node's zone. It holds the member's `site` tag. */

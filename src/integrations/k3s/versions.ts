@@ -56,3 +56,9 @@ export function losesFlannel(version: Version | undefined): boolean {
   const fixed = flannelFixedIn[`1.${version.minor}`];
   return fixed === undefined ? version.minor < 33 : version.patch < fixed;
 }
+
+/** Whether a kernel, such as `6.12.48+deb13-amd64`, can map the IDs of a pod's volumes. tmpfs can since Linux 6.3 (kubernetes.io, "User Namespaces"). */
+export function hasUserNamespaces(kernel = ''): boolean {
+  const [major = 0, minor = 0] = kernel.split('.').map(each => Number.parseInt(each, 10));
+  return major > 6 || (major === 6 && minor >= 3);
+}

@@ -2,8 +2,9 @@
 import { z } from 'zod';
 import { oneLine } from '../../model/service-error.ts';
 import type { Pod, Service, Workload } from '../../model/workload.ts';
-import type { Kube } from './api/kube-client.ts';
+import type { Kube, KubeNode } from './api/kube-client.ts';
 import { metadataShape, objectShape } from './api/objects.ts';
+import { userNamespacesLabel } from './names.ts';
 import { nameAnnotation } from './tenants/names.ts';
 
 const rowsMax = 300;
@@ -81,6 +82,13 @@ export function stateOf(
   };
 }
 
+/** Names the nodes on which no pod can be root; empty if there are none. Pure. */
+export function kernelRemark(nodes: readonly Pick<KubeNode, 'name' | 'labels'>[]): string {
+  const old = nodes.filter(({ labels }) => !(userNamespacesLabel in labels)).map(({ name }) => name);
+  if (old.length === 0) return '';
+  return `Only pods with their owner's IDs run on ${old.join(', ')}: root in a pod needs Linux 6.3 or later.`;
+}
+
 /** @throws ServiceError when the Kubernetes API does not respond */
 export async function workloadOf(kube: Kube, nowMs: number): Promise<Partial<Workload>> {
   const { list } = kube.objects;
@@ -142,6 +150,7 @@ export async function workloadOf(kube: Kube, nowMs: number): Promise<Partial<Wor
   const isSystem = ({ namespace, name }: Pod | Service) =>
     namespace === 'kube-system' || `${namespace}/${name}` === 'default/kubernetes';
   return {
+    problem: kernelRemark(nodes),
     kubernetesNodes: nodes.map(({ name, ready }) => {
       const own = pods.filter(({ node, state }) => node === name && state !== 'Failed');
       return { name, ready, pods: own.map(each => `${each.namespace}/${each.name}`).sort() };

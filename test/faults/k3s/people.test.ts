@@ -33,10 +33,20 @@ let ada: Login;
 let bob: Login;
 after(() => site?.stop());
 
+const secure = (securityContext: object) => ({ securityContext });
+const home = (spec: object, container: object = {}) => podWith('x', ['home'], spec, container);
+const deployment = (name: string, spec: object) =>
+  object('apps/v1', 'Deployment', name, {
+    spec: {
+      selector: { matchLabels: { app: name } },
+      template: { metadata: { labels: { app: name } }, spec },
+    },
+  });
+
 const [adaId, bobId, visionId] = [20_000, 20_001, 20_002];
 const trying = (what: object, options = '') => creating(what, `--dry-run=server ${options}`);
 const admitted = async (login: Login, what: object, options = '') =>
-  JSON.parse(await login.run(trying(what, `-o json ${options}`))).spec;
+  JSON.parse(await login.run(trying(what, `-o json ${options} 2>/dev/null`))).spec;
 
 step('after "k3s enable", kubectl works in every login, and keeps her other clusters', async () => {
   lab = await newLab(4);
@@ -98,56 +108,142 @@ step('a change of the users fails if Kubernetes cannot follow it, but later chan
   await new Login(a, 'eve').until('kubectl get pods', /No resources found in eve namespace/);
 });
 
-step('an ordinary pod may be root, and gets limits', async () => {
-  const [{ securityContext, resources }] = (await admitted(ada, podWith('plain', ['data']))).containers;
-  assert.equal(securityContext.runAsUser, undefined);
-  assert.deepEqual(securityContext.capabilities, { drop: ['MKNOD', 'NET_RAW'] });
+step('an ordinary pod gets a user namespace, whichever UID it asks for, and limits', async () => {
+  const plain = await admitted(ada, pod('plain'));
+  const [{ securityContext, resources }] = plain.containers;
+  assert.equal(plain.hostUsers, false);
+  assert.deepEqual(plain.securityContext, { seccompProfile: { type: 'RuntimeDefault' } });
+  assert.deepEqual(securityContext, { capabilities: { drop: ['NET_RAW'] } });
   assert.equal(resources.limits.memory, '2Gi');
-  assert.equal((await admitted(ada, claim('data'))).storageClassName, 'shared');
-  const hardened = {
-    runAsNonRoot: true,
-    allowPrivilegeEscalation: false,
-    capabilities: { drop: ['ALL'] },
-    seccompProfile: { type: 'RuntimeDefault' },
-  };
-  await admitted(
-    ada,
-    pod(
-      'chart',
-      { securityContext: { fsGroup: 1001 } },
-      { securityContext: { ...hardened, runAsUser: 1001 } },
-    ),
-  );
-  await admitted(ada, pod('chart', {}, { securityContext: hardened }));
-  await admitted(
-    ada,
-    pod('gpu', { runtimeClassName: 'nvidia' }, { resources: { limits: { 'nvidia.com/gpu': 1 } } }),
-  );
+  for (const runAsUser of [0, 1000, 1001, adaId, bobId]) {
+    const hardened = { runAsUser, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
+    const chart = await admitted(ada, pod('chart', secure({ fsGroup: 1001 }), secure(hardened)));
+    assert.deepEqual([chart.hostUsers, chart.containers[0].securityContext], [false, hardened]);
+  }
+  const gpu = await admitted(ada, pod('gpu', {}, { resources: { limits: { 'nvidia.com/gpu': 1 } } }));
+  assert.deepEqual([gpu.runtimeClassName, gpu.securityContext.runAsUser], ['nvidia', adaId]);
 });
 
-step("a pod with a home or a project gets its owner's IDs", async () => {
-  const strict = { supplementalGroupsPolicy: 'Strict' };
-  const hers = await admitted(ada, podWith('files', ['home', 'project-vision', 'own-data']));
-  assert.deepEqual(hers.securityContext, {
-    runAsUser: adaId,
-    runAsGroup: adaId,
-    supplementalGroups: [adaId, visionId],
-    ...strict,
-  });
-  const theirs = await admitted(ada, podWith('files', ['project-vision']), '-n vision');
+step(
+  'a pod keeps its user namespace with local volumes, even if a StatefulSet has only just claimed them',
+  async () => {
+    const statefulSet = (name: string, storageClassName: string) => {
+      const { spec } = deployment(name, podSpec()) as { spec?: object };
+      const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claimSpec({ storageClassName }) }];
+      return object('apps/v1', 'StatefulSet', name, {
+        spec: { ...spec, replicas: 3, podManagementPolicy: 'Parallel', volumeClaimTemplates },
+      });
+    };
+    assert.doesNotMatch(await ada.run(creating(statefulSet('local', 'local-path'))), /Warning/);
+    assert.match(await ada.run(creating(statefulSet('shared', 'shared'))), /^Warning: .* runs with your IDs/);
+    const kinds = await ada.until(
+      "kubectl get pods -o jsonpath='{.items[*].spec.hostUsers}'",
+      /^(\w+ ){5}\w+$/m,
+    );
+    assert.equal(kinds, 'false false false true true true\n');
+    await ada.until(
+      'kubectl get pvc data-local-0 -o yaml',
+      /mounted-with: user-namespace.*volumeType: hostPath/s,
+    );
+    await ada.refused(trying(podWith('both', ['data-local-0', 'data-shared-0'])), /use another claim/);
+    assert.match(
+      await ada.run('kubectl get storageclass local-path -o yaml'),
+      /pathPattern: .*PVC.Namespace/,
+    );
+    await ada.run('kubectl delete statefulsets --all; kubectl delete pvc -l app --wait=false');
+  },
+);
+
+step('a local volume never has both kinds of pod, in whichever order they come', async () => {
+  const local = (name: string) => creating(claim(name, { storageClassName: 'local-path' }));
+  await ada.run(local('first') + creating(podWith('own', ['first', 'home'])));
+  await ada.until('kubectl get pvc first -o yaml', /mounted-with: own-ids/);
+  assert.equal((await admitted(ada, podWith('next', ['first']))).hostUsers, true);
+  await ada.refused(
+    'kubectl annotate --overwrite pvc first clusteros.io/mounted-with=user-namespace',
+    /the cluster sets/,
+  );
+  await ada.run(
+    creating(podWith('early', ['second'], { schedulingGates: [{ name: 'example.org/wait' }] })) +
+      local('second'),
+  );
+  await ada.until(trying(podWith('late', ['second']), "-o jsonpath='{.spec.hostUsers}'"), /^false$/m);
+  await ada.run(creating(podWith('late', ['second'])));
+  await ada.until('kubectl describe pod late', /give each its own/);
+  await ada.run('kubectl delete pod own early late; kubectl delete pvc first second');
+});
+
+step("a pod with a shared volume gets its owner's IDs, whatever it asks for", async t => {
+  assert.equal((await admitted(ada, claim('data'))).storageClassName, 'shared');
+  const common = { supplementalGroupsPolicy: 'Strict', seccompProfile: { type: 'RuntimeDefault' } };
+  const hers = { runAsUser: adaId, runAsGroup: adaId, supplementalGroups: [adaId, visionId], ...common };
+  const forged = {
+    name: 'x',
+    annotations: { 'claims.clusteros.io/home': 'user-namespace', 'clusteros.io/has-claims': 'true' },
+  };
+  const attempts = {
+    'nothing special': podWith('files', ['home', 'project-vision', 'data']),
+    'a claim that does not exist yet': podWith('files', ['later']),
+    root: home(secure({ runAsUser: 0, runAsGroup: 0, fsGroup: 0 })),
+    'root in an init container': home({
+      initContainers: [{ name: 'x', image: 'x', ...secure({ runAsUser: 0 }) }],
+    }),
+    'another person': home(
+      secure({ supplementalGroups: [bobId] }),
+      secure({ runAsUser: bobId, runAsGroup: bobId }),
+    ),
+    'the groups of the image': home(secure({ supplementalGroupsPolicy: 'Merge' })),
+    'a capability': home({}, secure({ capabilities: { add: ['SETUID'] }, allowPrivilegeEscalation: true })),
+    'an ID beyond a user namespace': pod('x', secure({ runAsUser: 1_000_670_000 })),
+    'a user namespace': { ...home({ hostUsers: false }), metadata: forged },
+    "the machine's users": pod('x', { hostUsers: true }, secure({ runAsUser: 0 })),
+  };
+  for (const [name, what] of Object.entries(attempts))
+    await t.test(name, async () => {
+      const { hostUsers, securityContext, containers, initContainers = [] } = await admitted(ada, what);
+      const unprivileged = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
+      assert.equal(hostUsers, true);
+      for (const each of [...containers, ...initContainers])
+        assert.deepEqual(
+          { fsGroup: adaId, ...securityContext, ...each.securityContext },
+          { fsGroup: adaId, ...hers, ...unprivileged },
+        );
+    });
+  const theirs = await admitted(
+    ada,
+    podWith('files', ['project-vision'], secure({ runAsUser: adaId })),
+    '-n vision',
+  );
   assert.deepEqual(theirs.securityContext, {
     runAsUser: visionId,
     runAsGroup: visionId,
     supplementalGroups: [visionId],
-    ...strict,
+    ...common,
   });
-  await ada.until('kubectl get pvc --no-headers', /^home +Bound.*\nproject-vision +Bound/);
+  assert.match(await ada.run(trying(home({}))), /^Warning: .* runs with your IDs/);
+  await ada.until(
+    'kubectl get pvc home project-vision --no-headers',
+    /^home +Bound.*\nproject-vision +Bound/,
+  );
 });
 
-const [baseline, rbac, ids] = [/violates PodSecurity "baseline/, /is forbidden: User/, /runs with your IDs/];
-const secure = (securityContext: object) => ({ securityContext });
+step('a user with sudo may run pods as root with any volume, until she loses it', async () => {
+  const fay = new Login(a, 'fay');
+  const machine = { volumes: [{ name: 'all', hostPath: { path: '/' } }] };
+  const asRootWithAll = pod('root', machine);
+  await asRoot(a, 'clusterctl user set fay --sudo');
+  assert.deepEqual((await admitted(fay, home(secure({ runAsUser: 0 })))).securityContext, { runAsUser: 0 });
+  assert.ok((await admitted(fay, home({}))).securityContext.runAsUser > 0);
+  await fay.run(creating(asRootWithAll) + creating(pod('mapped', { ...machine, hostUsers: false })));
+  await asRoot(a, 'clusterctl user set fay --no-sudo');
+  await fay.until('kubectl get pods', /No resources found/);
+  await fay.refused(trying(asRootWithAll), /PodSecurity/);
+});
+
+const [baseline, rbac, quota] = [/violates PodSecurity "baseline/, /is forbidden: User/, /exceeded quota/];
 const volume = (source: object) => pod('x', { volumes: [{ name: 'x', ...source }] });
-const home = (spec: object, container: object = {}) => podWith('x', ['home'], spec, container);
+const tolerating = (toleration: object) => ({ tolerations: [{ operator: 'Exists', ...toleration }] });
+const padding = 'x'.repeat(50_000);
 const service = (spec: object) => object('v1', 'Service', 'x', { spec: { ports: [{ port: 22 }], ...spec } });
 const backend = { service: { name: 'x', port: { number: 80 } } };
 const ingress = (spec: object) => object('networking.k8s.io/v1', 'Ingress', 'x', { spec });
@@ -162,11 +258,7 @@ const forbidden: Record<string, readonly [what: object | string, why: RegExp]> =
     baseline,
   ],
   'raw packets': [pod('x', {}, secure({ capabilities: { add: ['NET_RAW'] } })), baseline],
-  'device nodes': [pod('x', {}, secure({ capabilities: { add: ['MKNOD'] } })), /MKNOD/],
-  'another seccomp profile': [
-    pod('x', {}, secure({ seccompProfile: { type: 'Localhost', localhostProfile: 'x' } })),
-    /seccompProfile/,
-  ],
+  'no seccomp profile': [pod('x', {}, secure({ seccompProfile: { type: 'Unconfined' } })), baseline],
   'the NFS server, as root': [volume({ nfs: { server: '169.254.20.49', path: '/' } }), /only volumes/],
   'a volume of her own making': [
     object('v1', 'PersistentVolume', 'x', { spec: { ...claimSpec(), hostPath: { path: '/' } } }),
@@ -175,27 +267,41 @@ const forbidden: Record<string, readonly [what: object | string, why: RegExp]> =
   "another person's volume": [claim('x', { volumeName: 'bob.home' }), /cannot choose its volume/],
   'a volume without a class': [claim('x', { storageClassName: '' }), /storageClassName/],
   'a claim that looks like a project': [claim('project-x'), /belong to the cluster/],
-  'the home as root': [home(secure({ runAsUser: 0 })), ids],
-  'the home as root, in an init container': [
-    home({ initContainers: [{ name: 'x', image: 'x', ...secure({ runAsUser: 0 }) }] }),
-    ids,
-  ],
-  'the home as another person': [home({}, secure({ runAsUser: bobId })), ids],
-  "the home with another person's group": [home(secure({ supplementalGroups: [bobId] })), ids],
-  'the home with the group root': [home(secure({ fsGroup: 0 })), ids],
-  'the home with the groups of the image': [home(secure({ supplementalGroupsPolicy: 'Merge' })), ids],
-  'the home with a capability': [home({}, secure({ capabilities: { add: ['SETUID'] } })), ids],
   'a part of the home': [
     home({}, { volumeMounts: [{ name: 'home', mountPath: '/x', subPath: 'x' }] }),
     /subPath/,
   ],
-  'the home beside a volume of a root pod': [podWith('x', ['home', 'data']), /own-/],
-  "another person's UID": [pod('x', secure({ runAsUser: bobId })), /a person's UID/],
-  'her UID for the pause process beside root': [
-    pod('x', secure({ runAsUser: adaId }), secure({ runAsUser: 0 })),
-    ids,
+  'a volume of 1 PiB': [claim('x', { resources: { requests: { storage: '1Pi' } } }), quota],
+  'a local volume of 1 PiB': [
+    claim('x', { storageClassName: 'local-path', resources: { requests: { storage: '1Pi' } } }),
+    quota,
   ],
-  "a project's UID": [pod('x', secure({ runAsUser: visionId })), /a person's UID/],
+  'a disk of 1 PiB': [
+    pod(
+      'x',
+      {},
+      { resources: { requests: { 'ephemeral-storage': 0 }, limits: { 'ephemeral-storage': '1Pi' } } },
+    ),
+    quota,
+  ],
+  'all cores': [pod('x', {}, { resources: { requests: { cpu: 3 } } }), quota],
+  'a pod that tolerates a drain': [pod('x', tolerating({})), /each toleration a key/],
+  'a deployment whose pods do': [
+    deployment('x', podSpec(tolerating({ key: 'node.kubernetes.io/unschedulable' }))),
+    /each toleration a key/,
+  ],
+  'a toleration that is added later': [
+    `${creating(pod('later'))}kubectl patch pod later --type=json -p '[{"op":"add","path":"/spec/tolerations/-","value":{"operator":"Exists"}}]'`,
+    /each toleration a key/,
+  ],
+  'a padded pod': [
+    `word=${padding}; kubectl run x --image=x --dry-run=server -- $word $word $word`,
+    /larger than 128 KiB/,
+  ],
+  'a pod that is padded later': [
+    `word=${padding}; kubectl annotate pod later a=$word b=$word c=$word`,
+    /larger than 128 KiB/,
+  ],
   'a pod that outlasts her': [pod('x', { terminationGracePeriodSeconds: 1e7 }), /grace period/],
   'a deletion that outlasts her': [
     `${creating(pod('stay'))}kubectl delete pod stay --grace-period=10000000 --wait=false`,
@@ -223,16 +329,17 @@ const forbidden: Record<string, readonly [what: object | string, why: RegExp]> =
     }),
     /backtick/,
   ],
-  'her UID beside root': [
-    pod('x', {
-      ...secure({ runAsUser: adaId }),
-      initContainers: [{ name: 'x', image: 'x', ...secure({ runAsUser: 0 }) }],
-    }),
-    ids,
-  ],
-  "her UID in a project's namespace": [
-    trying(podWith('x', ['project-vision'], secure({ runAsUser: adaId })), '-n vision'),
-    ids,
+  'a rule for Traefik in an annotation': [
+    {
+      ...ingress({ rules: [{ host: 'ada.example.org' }] }),
+      metadata: {
+        name: 'x',
+        annotations: {
+          'traefik.ingress.kubernetes.io/router.pathmatcher': 'Host(`bob.example.org`) || Path',
+        },
+      },
+    },
+    /only these annotations/,
   ],
   "another person's secrets": ['kubectl -n bob get secrets', rbac],
   "another person's token": ['kubectl -n clusteros-users create token bob', rbac],
@@ -293,27 +400,69 @@ step('each forbidden thing is refused', async t => {
     await t.test(name, () => ada.refused(typeof what === 'string' ? what : trying(what), why));
 });
 
-const deployment = (name: string, spec: object) =>
-  object('apps/v1', 'Deployment', name, {
-    spec: {
-      selector: { matchLabels: { app: name } },
-      template: { metadata: { labels: { app: name } }, spec },
-    },
-  });
+step('a namespace gets half of the share for pods, and a large request needs no limit', async () => {
+  await bob.run('kubectl create deployment many --image=x --replicas=70');
+  await bob.until('kubectl get deployment many -o yaml', /exceeded quota.*requests.memory/s);
+  await bob.until('kubectl get pods -o name | wc -l', /^48\n$/);
+  await bob.run('kubectl delete deployment many');
+  const large = pod('large', {}, { resources: { requests: { memory: '3Gi' } } });
+  await ada.refused(trying(large), quota);
+  await asRoot(a, 'kubectl -n ada patch quota clusteros -p \'{"spec":{"hard":{"requests.memory":"4Gi"}}}\'');
+  await ada.until(trying(large, "-o jsonpath='{..limits.memory}'"), /^3Gi$/m);
+});
+
+step('a user who writes too much is slowed down and then stopped, and the others are not', async () => {
+  const eve = new Login(a, 'eve');
+  await eve.run(
+    'head -c 750000 /dev/urandom | base64 -w0 >big; kubectl create configmap big --from-file=big',
+  );
+  await eve.until(
+    'for n in 1 2 3 4; do kubectl label -v=6 --overwrite configmap big n=$RANDOM; done',
+    /429 Too Many/,
+  );
+  // Each of these requests keeps a seat, because its body never ends.
+  await a.spawn([
+    'runuser',
+    '-l',
+    'eve',
+    '-c',
+    'for _ in {1..12}; do sleep 50 | kubectl create --raw /api/v1/namespaces/eve/configmaps -f - & done; wait',
+  ]);
+  await new Login(a, 'root').until(
+    'kubectl get --raw /debug/api_priority_and_fairness/dump_priority_levels',
+    /^clusteros-eve, +[1-9]/m,
+  );
+  assert.doesNotMatch(
+    await asRoot(a, 'kubectl get --raw /debug/api_priority_and_fairness/dump_priority_levels'),
+    /^clusteros-ada, +[1-9]/m,
+  );
+  await new Login(a, 'ada').run('kubectl get pods; kubectl get --raw /version');
+  await asRoot(a, 'pkill -u eve -x sleep');
+  await ada.run('kubectl create configmap small; kubectl delete configmap small');
+  await asRoot(
+    a,
+    'for n in {1..70}; do kubectl -n eve create configmap more$n --from-file=/cluster/home/eve/big; done',
+  );
+  await eve.until(
+    'kubectl create secret generic $RANDOM --from-file=big',
+    /ConfigMaps and Secrets of eve hold 64 MiB/,
+  );
+  await eve.run('kubectl delete configmaps,secrets --all');
+  assert.equal(await asRoot(a, 'systemctl show -P MemoryMax k3s'), `${4 * 2 ** 30}\n`);
+});
 
 step('"top" shows the pods, why one is not running, and the services', async () => {
+  const unclaimed = podSpec({ volumes: [{ name: 'x', persistentVolumeClaim: { claimName: 'missing' } }] });
+  await ada.run(creating(deployment('web', podSpec())) + creating(deployment('refused', unclaimed)));
   await ada.run(
-    creating(deployment('web', podSpec())) + creating(deployment('refused', podSpec({ nodeName: a.name }))),
-  );
-  await ada.run(
-    `${creating(pod('huge', {}, { resources: { requests: { cpu: 999 } } }))}kubectl expose deployment web --port=80 --type=NodePort`,
+    `${creating(pod('huge', {}, { resources: { requests: { cpu: 1.2 } } }))}kubectl expose deployment web --port=80 --type=NodePort`,
   );
   const text = await bob.until(
     'clusterctl top',
     /ada\/web-\S+ +ada +Running +0 +node-.*ada\/web +ada +tailnet +node-.:3\d{4}/s,
   );
   assert.match(text, /ada\/huge +ada +Pending .*Insufficient cpu/);
-  assert.match(text, /ada\/refused-\S+ +ada +Refused .* use nodeSelector instead of nodeName/);
+  assert.match(text, /ada\/refused-\S+ +ada +Refused .* one of its volume claims does not exist/);
 });
 
 step('the page shows them too', async t => {

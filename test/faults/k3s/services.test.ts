@@ -33,7 +33,11 @@ async function startMachines(count: 1 | 3): Promise<void> {
   });
   [members, laptop] = [lab.hosts.slice(0, count) as [Host, ...Host[]], lab.hosts[count] as Host];
   site = new Site(laptop.ip);
-  const prepare = await publishRealK3s(site, ['busybox:stable', 'nginx:stable', 'postgres:17']);
+  const prepare = await publishRealK3s(site, [
+    'busybox:stable',
+    'nginxinc/nginx-unprivileged:stable',
+    'postgres:17',
+  ]);
   await site.serve(laptop);
   await Promise.all(members.map(prepare));
   members.forEach(withoutElections);
@@ -87,13 +91,16 @@ clusterctl config apply -f cluster.json --yes || test $? = 6`);
   assert.match(output, /^hello$/m);
   assert.match(output, /^ada\/web +ada +tailnet +node-.:30080/m);
   assert.doesNotMatch(output, /level=|WARN/);
+  assert.match(output, /^Warning: .* runs with your IDs/m);
+  assert.equal(await ada.run('kubectl exec deployment/web -- id -u'), '20000\n');
   await ada.refused('ls /cluster/.kubernetes/ada', /Permission denied/);
 });
 
-step('PostgreSQL starts as root, on a volume that counts towards her quota', async () => {
+step('PostgreSQL runs with her IDs, on a volume that counts towards her quota', async () => {
   const labels = { app: 'db' };
+  const env = [{ name: 'PGDATA', value: '/data/pgdata' }];
   const containers = [
-    { name: 'db', image: 'postgres:17', volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+    { name: 'db', image: 'postgres:17', env, volumeMounts: [{ name: 'data', mountPath: '/data' }] },
   ];
   const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claimSpec() }];
   const spec = {
@@ -103,6 +110,7 @@ step('PostgreSQL starts as root, on a volume that counts towards her quota', asy
   };
   await ada.run(creating(object('apps/v1', 'StatefulSet', 'db', { spec })));
   await ada.until(sql('select 1'), /^1$/m);
+  assert.equal(await ada.run('kubectl exec db-0 -- stat -c %u /data/pgdata'), '20000\n');
   await ada.run(sql("create table results as select 'kept' as value; checkpoint"));
   const { folders } = JSON.parse(await asRoot(members[0], 'clusterctl home usage -o json'));
   assert.ok(

@@ -1,5 +1,5 @@
-// Container images for real pods. Lab hosts reach no registry, so these are made from Debian's programs. Like the official images whose
-// names they have, they start as root.
+// Container images for real pods. Lab hosts reach no registry, so these are made from Debian's programs. Each starts with the same user as
+// the official image whose name it has.
 import { createHash } from 'node:crypto';
 import {
   existsSync,
@@ -51,10 +51,22 @@ export const recipes = {
     },
     command: ['nginx', '-g', 'daemon off;'],
   },
+  'nginxinc/nginx-unprivileged:stable': {
+    packages: ['nginx'],
+    programs: ['/usr/sbin/nginx'],
+    files: {
+      '/etc/nginx/nginx.conf':
+        'pid /tmp/nginx.pid; events {} http { access_log off; server { listen 8080; root /usr/share/nginx/html; } }\n',
+    },
+    command: ['nginx', '-g', 'daemon off;'],
+    user: '101',
+    finish: ['install', '-d', '--mode=1777', 'tmp', 'var/lib/nginx'],
+  },
   'postgres:17': {
-    packages: ['postgresql-17'],
+    packages: ['postgresql-17', 'libnss-wrapper'],
     programs: [
       '/usr/bin/setpriv',
+      '/usr/lib/x86_64-linux-gnu/libnss_wrapper.so',
       ...['postgres', 'initdb', 'psql', '../lib/plpgsql.so', '../lib/dict_snowball.so'].map(each =>
         join(postgres, 'bin', each),
       ),
@@ -62,15 +74,20 @@ export const recipes = {
     folders: ['/usr/share/postgresql/17', '/usr/share/zoneinfo/Etc'],
     files: {
       '/entrypoint': `set -e
+mkdir -p "$PGDATA"
 if [ "$(id -u)" = 0 ]; then
-  mkdir -p /data /var/run/postgresql; chown postgres /data /var/run/postgresql; chmod 700 /data
+  chown postgres "$PGDATA"
   exec /usr/bin/setpriv --reuid=999 --regid=999 --clear-groups sh /entrypoint
 fi
-[ -s /data/PG_VERSION ] || initdb --no-sync -D /data
-exec postgres -D /data
+chmod 700 "$PGDATA"
+# initdb needs an account for its UID.
+echo "postgres:x:$(id -u):$(id -g)::/:/bin/sh" >/tmp/passwd
+[ -s "$PGDATA/PG_VERSION" ] || LD_PRELOAD=libnss_wrapper.so NSS_WRAPPER_PASSWD=/tmp/passwd NSS_WRAPPER_GROUP=/etc/group initdb --no-sync
+exec postgres
 `,
     },
     command: ['sh', '/entrypoint'],
+    finish: ['install', '-d', '--mode=1777', 'tmp', 'var/run/postgresql'],
   },
   /** Starts with the first user's UID, which no admission policy can see. */
   'thief:1': { command: ['sleep', '1d'], user: '20000' },

@@ -18,7 +18,7 @@ const entries = (token: string) =>
 test("her own clusters and choices stay, and one user's odd file costs the others nothing", async t => {
   const top = await temporaryFolder(t);
   chmodSync(top, 0o755);
-  const script = `mkdir -p new used/.kube pipe/.kube link/.kube broken/.kube; echo 'key: secret' >roots; chmod 600 roots
+  const script = `mkdir -p new used/.kube pipe/.kube link/.kube broken/.kube huge/.kube; seq -f '%.0f:' 125000 >huge/.kube/config; echo 'key: secret' >roots; chmod 600 roots
 echo '{ current-context: mine, contexts: [{ name: mine }] }' >used/.kube/config; echo 'secret: [' >broken/.kube/config
 mkfifo pipe/.kube/config; ln -s ../../roots link/.kube/config; chown -hR ${uid} */`;
   execFileSync('sh', ['-ec', script], { cwd: top });
@@ -26,10 +26,10 @@ mkfifo pipe/.kube/config; ln -s ../../roots link/.kube/config; chown -hR ${uid} 
     writeKubeconfigs({
       files: homes.map(home => ({ uid, home: `${top}/${home}`, entries: entries(token) })),
     });
-  const problems = await write('first', 'pipe', 'link', 'broken', 'missing', 'new', 'used');
+  const problems = await write('first', 'pipe', 'link', 'broken', 'huge', 'missing', 'new', 'used');
   assert.deepEqual(
     problems.map(each => /(\w+)(\/\.kube|$)/.exec(each)?.[1]),
-    ['pipe', 'link', 'broken', 'missing'],
+    ['pipe', 'link', 'broken', 'huge', 'missing'],
   );
   assert.doesNotMatch(problems.join(), /secret/);
   const [created, used] = [`${top}/new/.kube/config`, `${top}/used/.kube/config`];

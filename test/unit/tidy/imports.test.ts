@@ -72,6 +72,7 @@ const stores = new Set(['src/membership/table-store.ts', 'src/election/log-store
 /** The clients that speak to an outside system over a socket of their own. */
 const clients = new Set([
   'src/integrations/k3s/api/https.ts',
+  'src/integrations/k3s/api/webhook-server.ts',
   'src/integrations/tailscale/local-api.ts',
   'src/integrations/tailscale/auth-key.ts',
 ]);

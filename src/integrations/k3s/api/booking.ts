@@ -11,7 +11,7 @@ export const podResources = z.object({
 });
 
 /** Parses a quantity such as `100m`, `1G` or `512Mi` (kubernetes.io, "Quantity"). */
-function numberFrom(quantity = '0'): number {
+export function numberFrom(quantity = '0'): number {
   const [, prefix = '', binary] = /([mkKMGTP])(i)?$/.exec(quantity) ?? [];
   const power = prefix === 'm' ? -1 : ['', 'K', 'M', 'G', 'T', 'P'].indexOf(prefix.toUpperCase());
   return Number.parseFloat(quantity) * (binary ? 1024 : 1000) ** power;

@@ -34,7 +34,7 @@ const podShape = z.object({
       .array(z.object({ kind: z.string(), controller: z.boolean().default(false) }))
       .default([]),
     deletionTimestamp: z.string().optional(),
-    deletionGracePeriodSeconds: z.number().default(0),
+    deletionGracePeriodSeconds: z.number().optional(),
   }),
   status: z.object({ phase: z.string().default('') }),
 });
@@ -79,6 +79,8 @@ export interface KubePod {
   readonly kind: 'movable' | 'bare' | 'bound' | 'ended';
   /** The pod is already terminating. */
   readonly leaving: boolean;
+  /** The wall-clock time at which the grace period of a leaving pod ends. */
+  readonly dueAtMs?: number;
 }
 
 /** Changes to a Node. Omitted fields are left unchanged. */
@@ -278,9 +280,13 @@ function podFrom({ metadata, status }: z.infer<typeof podShape>): KubePod {
   const isMirror = annotations['kubernetes.io/config.mirror'] !== undefined;
   const isBound = isMirror || owner?.kind === 'DaemonSet' || owner?.kind === 'Node';
   // A deleted pod gets its last phase as soon as its containers have stopped. The kubelet then unmounts the volumes, and only after that
-  // sets the grace period to 0. If the machine stopped in between, no StatefulSet would replace the pod.
+  // sets the grace period to 0. If the machine stopped in between, no StatefulSet would replace the pod. From then on, only a finalizer
+  // keeps the pod, as after `forgetPod`.
   const hasEnded =
-    ['Succeeded', 'Failed'].includes(status.phase) && metadata.deletionGracePeriodSeconds === 0;
+    deletionTimestamp === undefined
+      ? ['Succeeded', 'Failed'].includes(status.phase)
+      : metadata.deletionGracePeriodSeconds === 0;
   const kind = hasEnded ? 'ended' : isBound ? 'bound' : owner ? 'movable' : 'bare';
-  return { namespace, name, uid, kind, leaving: deletionTimestamp !== undefined };
+  if (deletionTimestamp === undefined) return { namespace, name, uid, kind, leaving: false };
+  return { namespace, name, uid, kind, leaving: true, dueAtMs: Date.parse(deletionTimestamp) };
 }

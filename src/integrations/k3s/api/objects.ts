@@ -50,13 +50,13 @@ export function objectClient(root = '') {
   /** @param what method and path, such as `GET /api/v1/nodes` */
   const request = <Value = unknown>(what: string, body?: object, shape?: z.ZodType<Value>) =>
     ask(() => administratorIn(root), what, { shape, body });
-  async function* each<Item>(path: string, item: z.ZodType<Item>): AsyncGenerator<Item> {
+  async function* each<Item>(path: string, item: z.ZodType<Item>, limit = pageSize): AsyncGenerator<Item> {
     const shape = z.object({
       items: z.array(item),
       metadata: z.object({ continue: z.string().default('') }),
     });
     for (let [pages, next] = [0, '']; pages === 0 || (next !== '' && pages < pagesMax); pages += 1) {
-      const query = `${path.includes('?') ? '&' : '?'}limit=${pageSize}&continue=${encodeURIComponent(next)}`;
+      const query = `${path.includes('?') ? '&' : '?'}limit=${limit}&continue=${encodeURIComponent(next)}`;
       const page = await request(`GET ${path}${query}`, undefined, shape);
       yield* page.items;
       next = page.metadata.continue;

@@ -29,7 +29,7 @@ import {
   orphansIn,
   removeNode,
 } from './etcd-members.ts';
-import { changeDue, drainingOf, holdUpOf, isGone, memberOf, staying } from './node-changes.ts';
+import { changeDue, drainingOf, holdUpOf, isGone, memberOf, overdue, staying } from './node-changes.ts';
 import { Troubles } from './troubles.ts';
 
 interface Observation extends Etcd {
@@ -252,6 +252,7 @@ export class Coordinator implements RoleGroup {
       if (force) await kube.deletePod(pod);
       else if (pod.kind === 'movable' && !(await kube.evict(pod))) this.#forbidden.add(pod.uid);
     }
+    if (force) for (const pod of overdue(pods, view.wallMs)) await kube.forgetPod(pod);
   }
 
   /** Tells the leader whether the node of a `leave` operation has been drained or removed, and what the operation is waiting for. */

@@ -7,7 +7,7 @@ import { hasCondition } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
-import { heldPodsShownMax, leaseGoneMs } from '../limits.ts';
+import { heldPodsShownMax, leaseGoneMs, podOverdueMs } from '../limits.ts';
 import {
   drainAnnotation,
   memberLabel,
@@ -107,6 +107,11 @@ function taintChange(node: KubeNode, rules: readonly KubeTaint[]): NodeChange | 
 /** The pods that a drain must wait for. */
 export function staying(pods: readonly KubePod[]): readonly KubePod[] {
   return pods.filter(({ kind }) => kind === 'movable' || kind === 'bare');
+}
+
+/** The pods that were killed long ago, and are still there. A login can keep her own pod's dead process from ending, with ptrace. */
+export function overdue(pods: readonly KubePod[], wallMs: number): readonly KubePod[] {
+  return pods.filter(({ dueAtMs }) => dueAtMs !== undefined && wallMs - dueAtMs >= podOverdueMs);
 }
 
 /**

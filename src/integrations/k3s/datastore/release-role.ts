@@ -9,6 +9,7 @@ import { files, folders } from '../names.ts';
 import { configMark } from '../node/config-file.ts';
 import { type Installation, readInstallation } from '../node/installation-record.ts';
 import { forgetUnit, isRunning, stopWithContainers } from '../node/service-unit.ts';
+import { releaseUserNamespaces } from '../node/user-namespaces.ts';
 import { reportWith } from '../reports.ts';
 import { leaveOf } from '../view.ts';
 import { setAside } from './datastore.ts';
@@ -60,6 +61,7 @@ export async function withdrawK3s(host: Host, markFile: string, nowMs: number): 
   if (!installation) return '';
   await end(host, installation, nowMs);
   await forgetUnit(host, installation.kind);
+  await releaseUserNamespaces(host);
   // Move the data aside, because another cluster would reject this node's password and certificates.
   const aside = `${folders.data}.before-${nowMs}`;
   await host.rename(folders.data, aside);

@@ -7,7 +7,17 @@ import type { K3sSettings, TaintRule } from '../../../model/k3s.ts';
 import { hasTags } from '../../../model/tags.ts';
 import type { ViewNode } from '../../../model/view.ts';
 import { podPidsMax, unreachableToleranceS } from '../limits.ts';
-import { apiPort, files, folders, memberLabel, podGpusComment, tagPrefix, zoneLabel } from '../names.ts';
+import {
+  apiPort,
+  files,
+  folders,
+  memberLabel,
+  podGpusComment,
+  tagPrefix,
+  userNamespacesLabel,
+  zoneLabel,
+} from '../names.ts';
+import { hasUserNamespaces } from '../versions.ts';
 
 export const configMark =
   '# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.\n';
@@ -44,6 +54,8 @@ export function serverConfig(place: Place, settings: K3sSettings, joins: string)
       'feature-gates=MutatingAdmissionPolicy=true',
       'runtime-config=admissionregistration.k8s.io/v1beta1=true',
       `default-unreachable-toleration-seconds=${unreachableToleranceS}`,
+      // etcd keeps old versions for up to two intervals. The default is five minutes.
+      'etcd-compaction-interval=1m',
     ],
     'etcd-snapshot-dir': folders.snapshots,
     'etcd-snapshot-schedule-cron': settings.snapshots.schedule,
@@ -113,6 +125,7 @@ export function labelsOf({
   const labels = [
     [memberLabel, id],
     [zoneLabel, tags.site],
+    [userNamespacesLabel, hasUserNamespaces(facts.kernel) ? 'true' : undefined],
     ['clusteros.io/gpus', facts.gpuCount?.toString()],
     ...(facts.gpus ?? []).map(({ vendor }) => [`clusteros.io/gpu-${vendor}`, 'true']),
     ...Object.entries(tags).map(([key, value]) => [`${tagPrefix}${key}`, value]),

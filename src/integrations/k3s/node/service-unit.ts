@@ -9,9 +9,10 @@ import { evictUsers } from '../../../host/port-holders.ts';
 import { runInUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
-import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
+import { commandTimeoutMs, k3sMemoryGibMax, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
 import { apiPort, etcdPorts, folders, kubeletPort, localPorts } from '../names.ts';
 import { enableImageSync, removeDamagedPrograms, removeEmptied } from './power-cut.ts';
+import { prepareUserNamespaces } from './user-namespaces.ts';
 
 export type Kind = 'server' | 'agent';
 
@@ -66,6 +67,7 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   // If users cannot reach the programs that k3s unpacks, kubectl unpacks them again into each home.
   for (const each of [dirname(folders.data), folders.data]) await host.ensureFolder(each, { mode: 0o755 });
   await enableImageSync(host);
+  await prepareUserNamespaces(host);
   await host.ensureFolder('/run/clusteros', { mode: 0o755 });
   await evictUsers(host, [apiPort, ...etcdPorts, kubeletPort, ...localPorts]);
   await startUnit(host, kind, program);
@@ -87,6 +89,9 @@ async function startUnit(host: Host, kind: Kind, program: string): Promise<void>
   await commanded(host, 'systemctl', ['start', '--no-block', name]);
 }
 
+/** The kubelet does not start without our getsubids, not even for a reset of the datastore. */
+const pathSetting = `Environment=PATH=${folders.ownPrograms}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
+
 const dropInText = (kind: Kind) => `${mark}
 [Unit]
 # Without the agent's settings, k3s would create a separate cluster.
@@ -95,6 +100,10 @@ After=network-online.target wait-for-tailscale.service
 [Service]
 # The agent decides whether to restart k3s, because a restart does not fix a bad token.
 Restart=no
+# k3s must not take the memory of jobs. Go collects its garbage harder before the kernel would end it. Pods have a limit of their own.
+MemoryMax=${k3sMemoryGibMax}G
+Environment=GOMEMLIMIT=${k3sMemoryGibMax - 1}GiB
+${pathSetting}
 # containerd must not unpack device nodes from an image. A user could open one for a disk through /proc/PID/root of her own pod.
 DevicePolicy=closed
 DeviceAllow=char-* rw
@@ -165,7 +174,7 @@ export async function runFreely(
   const unit = {
     unit: `clusteros-k3s-${name}`,
     type: 'oneshot',
-    properties: [`StandardOutput=append:${logFile}`],
+    properties: [`StandardOutput=append:${logFile}`, pathSetting],
   } as const;
   const path = (await host.which(program)) ?? program;
   const outcome = await runInUnit(host, [path, ...args], unit, { timeoutMs });

@@ -8,7 +8,7 @@ import { storageInUse, volumesFolder } from '../../../model/home.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
-import { defaultClassAnnotation, sharedClass } from '../tenants/names.ts';
+import { defaultClassAnnotation, sharedClass, volumePathPattern } from '../tenants/names.ts';
 
 /**
  * Writes the StorageClass manifest for k3s to apply. Must be called on every server, because any of them might be the one that applies
@@ -88,5 +88,5 @@ kind: StorageClass
 metadata: { name: ${sharedClass}, annotations: { ${defaultClassAnnotation}: "true" } }
 provisioner: clusteros.io/home
 # The folder of a namespace counts towards its owner's quota.
-parameters: { pathPattern: "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ .PVName }}" }
+parameters: { pathPattern: "${volumePathPattern}" }
 `;

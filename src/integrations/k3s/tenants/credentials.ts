@@ -11,7 +11,8 @@ import { accountsNamespace, administratorAccount, managedSelector } from './name
 
 export const accountsPath = `/api/v1/namespaces/${accountsNamespace}/serviceaccounts`;
 
-const authorityOf = async (host: Host) =>
+/** The certificate of the servers' CA, in base64. */
+export const authorityOf = async (host: Host) =>
   Buffer.from(await textOrEmpty(host, files.authority)).toString('base64');
 
 /** Creates a token that expires. @param user undefined for the administrator @throws ServiceError */

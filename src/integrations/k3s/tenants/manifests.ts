@@ -13,9 +13,10 @@ import {
   ownerLabel,
   ownName,
   stateLabel,
+  sudoLabel,
 } from './names.ts';
 
-const rbac = 'rbac.authorization.k8s.io';
+export const rbac = 'rbac.authorization.k8s.io';
 
 export const manifestOf = (apiVersion: string, kind: string, path: string, fields: object = {}): Manifest => {
   const [name = '', namespace] = path.split('/').toReversed();
@@ -27,16 +28,21 @@ export const manifestOf = (apiVersion: string, kind: string, path: string, field
   };
 };
 
-/** @param members the UIDs whose tokens may still work there */
+/**
+ * @param members the UIDs whose tokens may still work there
+ * @param hadSudo whether pods of root may still run there
+ */
 export function namespaceManifest(
-  { name, namespace, id, gids }: Tenant,
+  { name, namespace, id, gids, hasSudo }: Tenant,
   state: NamespaceState,
   members: readonly number[],
+  hadSudo = false,
 ): Manifest {
   const labels = {
     [ownerLabel]: String(id),
     [stateLabel]: state,
-    'pod-security.kubernetes.io/enforce': 'baseline',
+    ...((hasSudo || hadSudo) && { [sudoLabel]: hasSudo ? 'true' : 'ending' }),
+    'pod-security.kubernetes.io/enforce': hasSudo ? 'privileged' : 'baseline',
     'pod-security.kubernetes.io/warn': 'baseline',
   };
   const annotations = {
@@ -94,36 +100,6 @@ export const viewerManifests = (users: readonly Tenant[]): readonly Manifest[] =
     'clusteros-user',
     users.map(each => each.namespace),
   ),
-];
-
-/** A script that has run away must not fill etcd. Helm keeps ten secrets for each release, and a deployment ten replica sets. */
-const counts = {
-  'services.nodeports': 20,
-  ...Object.fromEntries(
-    Object.entries({
-      300: 'secrets pods replicasets.apps controllerrevisions.apps',
-      100: 'configmaps jobs.batch leases.coordination.k8s.io',
-      50: `services serviceaccounts persistentvolumeclaims replicationcontrollers deployments.apps statefulsets.apps daemonsets.apps
-        cronjobs.batch horizontalpodautoscalers.autoscaling poddisruptionbudgets.policy roles.${rbac} rolebindings.${rbac}
-        ingresses.networking.k8s.io networkpolicies.networking.k8s.io resourceclaims.resource.k8s.io resourceclaimtemplates.resource.k8s.io`,
-    }).flatMap(([count, names]) => names.split(/\s+/).map(name => [`count/${name}`, count])),
-  ),
-};
-
-export const limitManifests = ({ namespace }: Tenant): readonly Manifest[] => [
-  manifestOf('v1', 'ResourceQuota', `${namespace}/${ownName}`, { spec: { hard: counts } }),
-  manifestOf('v1', 'LimitRange', `${namespace}/${ownName}`, {
-    spec: {
-      limits: [
-        {
-          type: 'Container',
-          // No request for cores: a machine with only one has none to book for pods.
-          defaultRequest: { memory: '32Mi', 'ephemeral-storage': '0' },
-          default: { memory: '2Gi', 'ephemeral-storage': '10Gi' },
-        },
-      ],
-    },
-  }),
 ];
 
 /**

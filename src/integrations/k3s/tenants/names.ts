@@ -14,6 +14,8 @@ export const ownerLabel = 'clusteros.io/owner';
 export const stateLabel = 'clusteros.io/state';
 /** `locked`: tokens are being revoked, so nobody may make new ones. `closed`: the owner was removed. */
 export type NamespaceState = 'open' | 'locked' | 'closed';
+/** `true` in the namespace of a user with sudo, whose pods may be root. `ending` while these pods are stopped, because she has lost it. */
+export const sudoLabel = 'clusteros.io/sudo';
 export const nameAnnotation = 'clusteros.io/name';
 /** These two are lists of numbers, separated by commas. */
 export const gidsAnnotation = 'clusteros.io/gids';
@@ -21,6 +23,15 @@ export const membersAnnotation = 'clusteros.io/members';
 
 /** The StorageClass in the shared folders. */
 export const sharedClass = 'shared';
+/** The StorageClass of k3s, on the disk of the pod's machine. */
+export const localClass = 'local-path';
+/**
+ * Where a volume is in the folder of its class. The provisioner deletes a volume as root and by path, and mounts its parent folder for that.
+ * With a parent of its own, a link that somebody slips in meanwhile leads to no other volume.
+ */
+export const volumePathPattern = '{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ .PVName }}';
 export const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
-
-export const seccompFile = '/var/lib/kubelet/seccomp/clusteros.json';
+/** The annotation of a local claim that says which kind of pod may mount it: `user-namespace` or `own-ids`. */
+export const mountersAnnotation = 'clusteros.io/mounted-with';
+/** With the name of a volume, the annotation of a pod that says the same about that volume's claim, or `undecided`. */
+export const claimPrefix = 'claims.clusteros.io/';

@@ -2,11 +2,12 @@
 import { z } from 'zod';
 import { storageInUse } from '../../../model/home.ts';
 import { settingsIn } from '../../../model/k3s.ts';
-import { loginIds, type Tenant, tenantsIn } from '../../../model/namespaces.ts';
+import { type Tenant, tenantsIn } from '../../../model/namespaces.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
 import { settingsIn as usersIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
+import { nodeResources } from '../api/booking.ts';
 import { onStatus } from '../api/https.ts';
 import {
   collectionOf,
@@ -16,13 +17,15 @@ import {
   type Objects,
   objectShape,
 } from '../api/objects.ts';
+import { userNamespacesLabel } from '../names.ts';
 import { accountsPath } from './credentials.ts';
+import { fairnessManifests } from './fairness.ts';
+import { keepLocalClass } from './local-class.ts';
 import {
   accessManifest,
   accountManifests,
   administratorManifests,
   claimManifests,
-  limitManifests,
   namespaceManifest,
   networkManifest,
   viewerManifests,
@@ -30,14 +33,16 @@ import {
 } from './manifests.ts';
 import {
   administratorAccount,
-  defaultClassAnnotation,
   managedSelector,
   membersAnnotation,
   nameAnnotation,
   ownerLabel,
+  sudoLabel,
 } from './names.ts';
 import { policyManifests } from './policies.ts';
-import { hasOwnersIds, isService, mounts, revokeTokens, stopPods } from './revocation.ts';
+import { type Allocatable, limitManifests } from './quotas.ts';
+import { hasHostIds, isService, mounts, revokeTokens, stopPods } from './revocation.ts';
+import { webhookManifest } from './throttle.ts';
 
 /** After this time, all objects are applied again, in case an administrator has changed one. */
 const resyncMs = 600_000;
@@ -46,13 +51,18 @@ const claimShape = z.object({
   metadata: metadataShape,
   spec: z.object({ volumeName: z.string().default('') }),
 });
-const nodeShape = z.object({ spec: z.object({ podCIDR: z.string().optional() }) });
+const nodeShape = nodeResources.extend({
+  metadata: metadataShape,
+  spec: z.object({ podCIDR: z.string().optional() }),
+});
 
 interface Observation {
   readonly namespaces: ReadonlyMap<string, KubeObject['metadata']>;
   readonly accounts: readonly string[];
   readonly claims: readonly z.infer<typeof claimShape>[];
   readonly nodeRanges: readonly string[];
+  readonly allocatable: readonly Allocatable[];
+  readonly hasUserNamespaces: boolean;
 }
 
 export class Namespaces {
@@ -66,8 +76,12 @@ export class Namespaces {
     this.#objects = objects;
   }
 
-  /** Resolves with a message for each namespace that has a problem. @throws Waiting, ServiceError */
-  async keep(view: ClusterView): Promise<readonly string[]> {
+  /**
+   * Resolves with a message for each namespace that has a problem.
+   * @param authority the certificate of the servers' CA, in base64
+   * @throws Waiting, ServiceError
+   */
+  async keep(view: ClusterView, authority: string): Promise<readonly string[]> {
     // It would look as if everybody had been removed, and all pods would be stopped.
     if (view.settings.users && !usersIn(view))
       throw new Waiting('settings', "this version of ClusterOS cannot read the users' settings");
@@ -81,12 +95,14 @@ export class Namespaces {
     for (const name of seen.accounts)
       if (name !== administratorAccount && !users.some(({ namespace }) => namespace === name))
         await this.#objects.remove(`${accountsPath}/${name}`);
+    const hasSharedFolders = storageInUse(view) !== 'none';
     await this.#apply([
       ...administratorManifests,
       ...viewerManifests(users),
-      ...policyManifests(loginIds(view)),
+      ...policyManifests({ hasUserNamespaces: seen.hasUserNamespaces, hasSharedFolders }),
+      webhookManifest(authority),
     ]);
-    if (storageInUse(view) !== 'none') await this.#preferSharedVolumes();
+    await keepLocalClass(this.#objects, hasSharedFolders);
     const problems: string[] = [];
     let waiting: Waiting | undefined;
     // What one user has done to her namespace must not hold up the others.
@@ -118,6 +134,8 @@ export class Namespaces {
       accounts: accounts.map(({ metadata }) => metadata.name),
       claims: claims.filter(({ metadata }) => /^(home$|project-)/.test(metadata.name)),
       nodeRanges: nodes.flatMap(({ spec }) => spec.podCIDR ?? []).sort(),
+      allocatable: nodes.map(({ status }) => status.allocatable),
+      hasUserNamespaces: nodes.some(({ metadata }) => userNamespacesLabel in metadata.labels),
     };
   }
 
@@ -129,18 +147,6 @@ export class Namespaces {
       await this.#objects.apply(each);
       this.#applied.set(path, text);
     }
-  }
-
-  /** k3s makes its own class the default whenever it starts. Its volumes are lost with their machine. */
-  async #preferSharedVolumes(): Promise<void> {
-    const path = '/apis/storage.k8s.io/v1/storageclasses/local-path';
-    const present = await this.#objects
-      .request(`GET ${path}`, undefined, objectShape)
-      .catch(onStatus(404, undefined));
-    if (present?.metadata.annotations[defaultClassAnnotation] === 'true')
-      await this.#objects.request(`PATCH ${path}`, {
-        metadata: { annotations: { [defaultClassAnnotation]: 'false' } },
-      });
   }
 
   async #open(view: ClusterView, tenant: Tenant, seen: Observation): Promise<void> {
@@ -156,18 +162,29 @@ export class Namespaces {
     }
     const members = tenant.members.map(({ uid }) => uid);
     const before = present ? membersOf(present) : [];
+    const hasLostSudo = !tenant.hasSudo && present?.labels[sudoLabel] !== undefined;
     if (before.some(uid => !members.includes(uid))) {
-      await this.#apply([namespaceManifest(tenant, 'locked', before), accessManifest(tenant)]);
+      await this.#apply([namespaceManifest(tenant, 'locked', before, hasLostSudo), accessManifest(tenant)]);
       await revokeTokens(this.#objects, namespace);
       // They need new tokens, and she may have a shell in them.
       await stopPods(this.#objects, namespace, isService);
     }
+    if (hasLostSudo) {
+      await this.#apply([namespaceManifest(tenant, 'open', members, hasLostSudo)]);
+      // Even one in a user namespace may have a folder of the machine.
+      await stopPods(this.#objects, namespace, () => true);
+    }
     const network = networkManifest(tenant, settingsIn(view).clusterCidr, seen.nodeRanges);
     await this.#apply(
-      [namespaceManifest(tenant, 'open', members), ...limitManifests(tenant), network],
+      [
+        namespaceManifest(tenant, 'open', members),
+        ...limitManifests(tenant, seen.allocatable),
+        network,
+        ...fairnessManifests(namespace),
+      ],
       !present,
     );
-    await this.#provePolicies(namespace);
+    if (!tenant.hasSudo) await this.#provePolicies(namespace);
     await this.#apply([accessManifest(tenant)], !present);
     if (kind === 'user') await this.#apply(accountManifests(tenant), !seen.accounts.includes(namespace));
     for (const claim of tenant.claims) {
@@ -195,9 +212,11 @@ export class Namespaces {
         })
         .then(() => '', messageOf);
     const dangerous = await refusalOf([{ name: 'files', nfs: { server: 'probe', path: '/' } }]);
-    // Her quota may be used up, but that is checked last.
-    const ordinary = (await refusalOf([])).replace(/.*quota.*/, '');
-    this.#arePoliciesProven = dangerous.includes('use only volumes') && ordinary === '';
+    // Her quota or her budget of writes may be used up, but those are checked last.
+    const ordinary = (
+      await refusalOf([{ name: 'files', persistentVolumeClaim: { claimName: 'probe' } }])
+    ).replace(/.*(quota|too much is).*/, '');
+    this.#arePoliciesProven = dangerous.includes('ValidatingAdmissionPolicy') && ordinary === '';
     if (!this.#arePoliciesProven)
       throw new Waiting('policies', `waiting for the admission policies. ${ordinary}`);
   }
@@ -207,7 +226,17 @@ export class Namespaces {
     const { name: namespace, labels, annotations, deletionTimestamp } = present;
     if (deletionTimestamp !== undefined) return;
     const [id, name] = [Number(labels[ownerLabel]), annotations[nameAnnotation] ?? ''];
-    const nobody: Tenant = { kind: 'user', name, namespace, id, gids: [id], members: [], claims: [] };
+    const nobody: Tenant = {
+      kind: 'user',
+      name,
+      namespace,
+      id,
+      gids: [id],
+      members: [],
+      claims: [],
+      hasSudo: false,
+      quotaBytes: 0,
+    };
     const before = membersOf(present);
     await this.#apply([namespaceManifest(nobody, 'closed', before), accessManifest(nobody)]);
     if (before.length > 0) await revokeTokens(this.#objects, namespace);
@@ -224,7 +253,7 @@ export class Namespaces {
     const wanted = tenants.find(each => each.namespace === namespace)?.claims ?? [];
     if (wanted.some(each => volumeNameOf(namespace, each) === spec.volumeName)) return;
     // These have the project's group, even if they do not mount its folder.
-    if (metadata.deletionTimestamp === undefined) await stopPods(this.#objects, namespace, hasOwnersIds);
+    if (metadata.deletionTimestamp === undefined) await stopPods(this.#objects, namespace, hasHostIds);
     await this.#objects.remove(`/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`);
     await stopPods(this.#objects, namespace, mounts(name));
   }

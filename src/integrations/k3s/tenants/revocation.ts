@@ -10,7 +10,7 @@ const graceS = 30;
 const podShape = z.object({
   metadata: metadataShape,
   spec: z.object({
-    securityContext: z.object({ supplementalGroupsPolicy: z.string().optional() }).prefault({}),
+    hostUsers: z.boolean().default(true),
     volumes: z
       .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }))
       .default([]),
@@ -34,7 +34,8 @@ export async function stopPods(
   if (failures.length > 0) throw failures[0];
 }
 
-export const hasOwnersIds = ({ spec }: Pod) => spec.securityContext.supplementalGroupsPolicy === 'Strict';
+/** A pod without a user namespace. It has its owner's IDs, or any IDs if she has sudo. */
+export const hasHostIds = ({ spec }: Pod) => spec.hostUsers;
 
 /** A pod that comes back at once, and loses no work. */
 export const isService = ({ metadata }: Pod) =>

@@ -23,6 +23,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
+	cri "k8s.io/cri-api/pkg/apis"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	remote "k8s.io/cri-client/pkg"
 	fakeremote "k8s.io/cri-client/pkg/fake"
 	"k8s.io/klog/v2"
@@ -88,6 +90,17 @@ func (r reserving) GetNodeAllocatableReservation() v1.ResourceList {
 	return reserved
 }
 
+// withUserNamespaces claims what containerd can do. Otherwise the kubelet starts no pod with "hostUsers: false".
+type withUserNamespaces struct{ cri.RuntimeService }
+
+func (w withUserNamespaces) Status(ctx context.Context, verbose bool) (*runtimeapi.StatusResponse, error) {
+	status, err := w.RuntimeService.Status(ctx, verbose)
+	if err == nil {
+		status.RuntimeHandlers = []*runtimeapi.RuntimeHandler{{Features: &runtimeapi.RuntimeHandlerFeatures{UserNamespaces: true}}}
+	}
+	return status, err
+}
+
 func (s *simulatedNode) Kubelet(ctx context.Context, args []string) error {
 	go func() {
 		<-s.APIServerReadyChan()
@@ -147,7 +160,7 @@ func (s *simulatedNode) runKubelet(ctx context.Context, args []string) error {
 		return err
 	}
 	kubemark.NewHollowKubelet(flags, settings, client, heartbeats, realSize{&cadvisortest.Fake{NodeName: agent.NodeName}},
-		runtime.ImageService, service, reserving{cm.NewStubContainerManager(), args}).Run(ctx)
+		runtime.ImageService, withUserNamespaces{service}, reserving{cm.NewStubContainerManager(), args}).Run(ctx)
 	return nil
 }
 

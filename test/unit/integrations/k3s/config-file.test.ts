@@ -48,6 +48,7 @@ kube-apiserver-arg+:
   - feature-gates=MutatingAdmissionPolicy=true
   - runtime-config=admissionregistration.k8s.io/v1beta1=true
   - default-unreachable-toleration-seconds=60
+  - etcd-compaction-interval=1m
 etcd-snapshot-dir: /var/lib/rancher/k3s/server/snapshots
 etcd-snapshot-schedule-cron: 0 */12 * * *
 etcd-snapshot-retention: 5

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
-import { holdUpOf } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
+import { holdUpOf, overdue } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
 import { advanced } from '../../../../src/integrations/k3s/leader/progress.ts';
 import { reportShape } from '../../../../src/model/report.ts';
 import { fenceIn } from '../../../../src/reconcile/fencing.ts';
@@ -239,4 +239,18 @@ test('a status request from before a drain does not make the coordinator remove 
   await status;
   assert.ok(kube.nodes.has('doris'));
   assert.ok(podsLeft().includes('web'));
+});
+
+test('only a pod that is a minute past its grace period is overdue', () => {
+  const leaving = (name: string, dueAtMs: number) => pod(name, { leaving: true, dueAtMs });
+  const pods = [
+    pod('running'),
+    leaving('saving', 700_000),
+    leaving('ending', 90_000),
+    leaving('held', 40_000),
+  ];
+  assert.deepEqual(
+    overdue(pods, 100_000).map(({ name }) => name),
+    ['held'],
+  );
 });

@@ -97,14 +97,16 @@ test('a deleted pod has ended only when its kubelet has released it', async t =>
     deletionTimestamp: '2027-01-01T00:00:00Z',
     deletionGracePeriodSeconds,
   });
-  const items = [{}, deleted(30), deleted(0)].map(more => ({
-    metadata: { namespace: 'default', name: 'web', uid: 'u', ...more },
-    status: { phase: 'Failed' },
-  }));
+  const items = ['Failed', 'Running'].flatMap(phase =>
+    [{}, deleted(30), deleted(0)].map(more => ({
+      metadata: { namespace: 'default', name: 'web', uid: 'u', ...more },
+      status: { phase },
+    })),
+  );
   const kube = await clientFor(t, answering(200, JSON.stringify({ items })));
   assert.deepEqual(
     (await kube.podsOn('atlas')).map(({ kind }) => kind),
-    ['ended', 'bare', 'ended'],
+    ['ended', 'bare', 'ended', 'bare', 'bare', 'ended'],
   );
 });
 

@@ -12,6 +12,9 @@ export function addK3sUnits(world: MemoryK3s, machine: MemoryMachine): void {
   const { host } = machine;
   const [systemctl, journalctl] = [host.programs.get('systemctl'), host.programs.get('journalctl')];
   let invocations = 0;
+  // runUnconfined starts mount with it.
+  if (!host.programs.has('timeout')) host.programs.set('timeout', () => ({}));
+  if (!host.programs.has('useradd')) host.programs.set('useradd', () => ({}));
   host.programs.set('systemctl', (args, ...rest) => {
     if (!args.some(each => each.startsWith('k3s'))) return systemctl?.(args, ...rest) ?? {};
     world.advance();

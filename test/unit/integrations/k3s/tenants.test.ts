@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { objectClient, objectShape } from '../../../../src/integrations/k3s/api/objects.ts';
 import { isTransient, portable, rankOf } from '../../../../src/integrations/k3s/backup/portable.ts';
+import { labelsOf } from '../../../../src/integrations/k3s/node/config-file.ts';
 import { Namespaces } from '../../../../src/integrations/k3s/tenants/namespaces.ts';
-import { seccompProfile } from '../../../../src/integrations/k3s/tenants/seccomp.ts';
-import { podShape, stateOf } from '../../../../src/integrations/k3s/workload.ts';
-import { loginIds, tenantsIn } from '../../../../src/model/namespaces.ts';
+import { quotaOf } from '../../../../src/integrations/k3s/tenants/quotas.ts';
+import { hasUserNamespaces } from '../../../../src/integrations/k3s/versions.ts';
+import { kernelRemark, podShape, stateOf } from '../../../../src/integrations/k3s/workload.ts';
+import { tenantsIn } from '../../../../src/model/namespaces.ts';
 import { viewWith } from './samples.ts';
 
 const viewOf = (users: object, storage = 'replicated') => ({
@@ -54,22 +56,43 @@ test('a user can mount only a shared home, and only her own projects', () => {
   assert.deepEqual(rows('none'), ['20000 20002', '20001', '20002']);
 });
 
-test('root in a pod cannot switch to the UID of a present or a next user, whatever the upper half of the argument is', () => {
-  const view = viewOf({
-    users: [
-      { name: 'ada', uid: 1000 },
-      { name: 'bob', uid: 20_000 },
-    ],
-  });
-  type Rule = { names: string[]; args: [{ value: number; valueTwo: number }] };
-  const rules = (JSON.parse(seccompProfile(loginIds(view))).syscalls as Rule[]).filter(({ names }) =>
-    names.includes('setresuid'),
+test('only a user with sudo may have pods of root, and never her project', () => {
+  const users = [{ name: 'ada', groups: ['sudo'] }, { name: 'bob' }];
+  const tenants = tenantsIn(
+    viewOf({ users, groups: [{ name: 'vision' }], projects: [{ name: 'vision', members: ['ada'] }] }),
   );
-  const isRefused = (uid: number) =>
-    rules.some(({ args: [{ value, valueTwo }] }) => (BigInt(uid) & BigInt(value)) === BigInt(valueTwo));
   assert.deepEqual(
-    [0, 999, 1000, 1001, 20_000, 20_256, 65_534, 2 ** 32 - 1, 2 ** 32 + 1000].filter(isRefused),
-    [1000, 20_000, 20_256, 2 ** 32 + 1000],
+    tenants.map(({ hasSudo }) => hasSudo),
+    [true, false, false],
+  );
+});
+
+test('a namespace gets half of the share for pods, but enough for one large pod', () => {
+  const node = (memory: string, cpu = '1') => ({ memory, cpu, pods: '110', 'ephemeral-storage': '400Gi' });
+  const limits = (...nodes: readonly Record<string, string>[]) => {
+    const quota = quotaOf({ quotaBytes: 0 }, nodes);
+    return [quota['requests.memory'], quota['requests.cpu'], quota['requests.ephemeral-storage'], quota.pods];
+  };
+  assert.deepEqual(limits(node('1Gi'), node('1Gi'), node('1Gi')), ['1536Mi', '1500m', '600Gi', 165]);
+  assert.deepEqual(limits(node('1Gi'), node('16Gi', '8')), ['12288Mi', '6000m', '400Gi', 110]);
+  assert.deepEqual(limits(node('1Gi', '0')), ['768Mi', '0m', '300Gi', 82]);
+});
+
+test('"top" names the nodes whose kernel is too old for root in a pod', () => {
+  assert.deepEqual(
+    ['5.15.0-91-generic', '6.1.0-30-amd64', '6.3.0', '6.12.48+deb13', '7.0', undefined].map(
+      hasUserNamespaces,
+    ),
+    [false, false, true, true, true, false],
+  );
+  const node = (name: string, kernel: string) => ({
+    name,
+    labels: labelsOf({ id: name, facts: { kernel }, tags: {} }),
+  });
+  assert.equal(kernelRemark([node('atlas', '6.12.1')]), '');
+  assert.match(
+    kernelRemark([node('atlas', '6.12.1'), node('borea', '6.1.0')]),
+    /owner's IDs run on borea: .* Linux 6.3/,
   );
 });
 
@@ -146,7 +169,7 @@ test('a pod that is not running says why, but never with a text from inside', ()
 test('unreadable settings close no namespace', async () => {
   const view = viewWith(viewOf({ users: 'of a later version' }));
   await assert.rejects(
-    new Namespaces(objectClient('/nonexistent')).keep(view),
+    new Namespaces(objectClient('/nonexistent')).keep(view, ''),
     /cannot read the users' settings/,
   );
 });
