@@ -29,12 +29,13 @@ export const storagePackages = ['conntrack', 'drbd-utils', 'nfs-kernel-server', 
 /** The address at which each member finds the server of the replicated storage, wherever that is. It never appears on a network. */
 export const serviceIp = '169.254.20.49';
 /**
- * No user can listen on these ports, and NFS clients choose theirs from 665 upwards. At 2049, a client could reach the machine's own server,
+ * The firewall lets no user answer on these ports, and NFS clients choose theirs from 665 upwards. At 2049, a client could reach the machine's own server,
  * which would tell programs that their files are gone.
  */
 export const nfsPort = 649;
 /** DRBD's port for each slot. */
 export const replicationPorts = [650, 651] as const;
+export const storagePorts: readonly number[] = [nfsPort, ...replicationPorts];
 
 const ipv4 = z.ipv4();
 export const isIpv4 = (text: string): boolean => ipv4.safeParse(text).success;

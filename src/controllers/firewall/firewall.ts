@@ -22,8 +22,8 @@ import { type ClusterView, isOnLoopback, type ViewNode } from '../../model/view.
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { otherAddressesMax } from './limits.ts';
-import { agentPorts, canRun, helperPorts, servicePorts } from './ports.ts';
-import { releasePorts, reservePorts } from './reservation.ts';
+import { agentPorts, canRun, helperPorts, servicePorts, storageListeners } from './ports.ts';
+import { reclaimLowPorts, releasePorts, reservePorts } from './reservation.ts';
 
 export function firewallController({ ports }: Pick<Context, 'ports'>) {
   const group = new FirewallRole(ports);
@@ -96,7 +96,9 @@ class FirewallRole implements RoleGroup {
       state: 'ready',
       settingsVersion: view.settings[service]?.version ?? 0,
     } as const;
+    const ofStorage = policy.storage ? storageListeners : [];
     try {
+      if (policy.storage) await reclaimLowPorts(host);
       if (policy.storage?.serverIp) await followServer(host, own.ip, policy.storage.serverIp);
       const ports = [...ofAgent, ...ofServices]
         .filter(({ from }) => from === 'tailnet')
@@ -112,7 +114,7 @@ class FirewallRole implements RoleGroup {
       );
       // An agent that was started from a shell could not start there again if its own ports were reserved.
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
-      await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices]);
+      await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices, ...ofStorage]);
       await this.#table.save(host, script);
       return [ready];
     } catch (error) {

@@ -1,8 +1,9 @@
 // The ports of the cluster, and who may reach them. docs/security.md shows the same list. Pure.
 
-import { apiPort, etcdPorts, kubeletPort, localPorts } from '../../integrations/k3s/names.ts';
+import { apiPort, etcdPorts, kubeletPort, localPorts, throttlePort } from '../../integrations/k3s/names.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { accountingPort, controllerPort, workerPort } from '../../integrations/slurm/names.ts';
+import { storagePorts } from '../../model/home.ts';
 import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -14,6 +15,9 @@ const rationed = (port: Port): Port => ({ ...port, isRationed: true });
 
 /** rpcbind, which the NFS packages install, and the LLMNR responder of systemd-resolved. The cluster needs neither. */
 export const helperPorts: readonly Port[] = [tcp(111), udp(111), tcp(5355), udp(5355)];
+
+/** storage-rules.ts says who may reach these. */
+export const storageListeners: readonly Port[] = storagePorts.map(each => tcp(each));
 
 export function agentPorts(
   { address }: ViewNode,
@@ -40,7 +44,7 @@ function k3sPorts(view: ClusterView): readonly Port[] {
   const { flannelBackend, embeddedRegistry } = k3sSettingsIn(view);
   return [
     tcp(apiPort, 'tailnet'),
-    ...etcdPorts.map(each => forRoot(tcp(each))),
+    ...[...etcdPorts, throttlePort].map(each => forRoot(tcp(each))),
     ...[kubeletPort, ...localPorts, ...(embeddedRegistry ? [5001] : [])].map(each => tcp(each)),
     ...(flannelBackend === 'vxlan' ? [udp(8472)] : []),
     ...(flannelBackend === 'wireguard-native' ? [udp(51_820), udp(51_821)] : []),

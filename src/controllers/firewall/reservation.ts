@@ -1,9 +1,12 @@
 // Stops ordinary users from binding the cluster's ports, with systemd's SocketBindDeny= (systemd.resource-control(5)). The setting is made
 // with `set-property`, because systemd does not apply a drop-in to a control group that already exists.
+import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { evictUsers } from '../../host/port-holders.ts';
 import { systemctl } from '../../host/systemd.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { workerPort } from '../../integrations/slurm/names.ts';
+import { storagePorts } from '../../model/home.ts';
 
 /** Without cgroup support in SLURM, jobs run in the unit of slurmd, which itself needs one of the ports. */
 const slurmdUnits = 'clusteros-slurmd-';
@@ -36,6 +39,21 @@ export async function reservePorts(host: Host, ports: readonly Port[]): Promise<
     await systemctl(host, 'set-property', '--runtime', unit, 'SocketBindDeny=', ...settings);
   }
   reservedAfter.set(host, { reload, inputs });
+}
+
+/** The kernel's NFS client connects from a free port between 665 and 1023 (sunrpc.min_resvport). A few are enough. */
+const clientPorts = [665, 666, 667, 668];
+
+/**
+ * Where the lab lets users bind low ports, ends their programs on those that the shared folders need. The kernel binds these by itself and
+ * at any time, so there is no start before which to do it.
+ */
+export async function reclaimLowPorts(host: Host): Promise<void> {
+  const firstOpen = Number((await textOf(host, '/proc/sys/net/ipv4/ip_unprivileged_port_start')) ?? 1024);
+  await evictUsers(
+    host,
+    [...storagePorts, ...clientPorts].filter(port => port >= firstOpen),
+  );
 }
 
 /** Lets users bind all ports again. @throws ServiceError */

@@ -1,6 +1,7 @@
 // Observes and changes a device of the kernel's DRBD 8.4 (drbdsetup(8)). There is no drbd.conf, so nothing starts at boot without the log.
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { evictUsers } from '../../host/port-holders.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { runUnconfined, setKernelParameter } from '../../host/systemd.ts';
 import { replicationPorts } from '../../model/home.ts';
@@ -148,6 +149,7 @@ export class Device {
   }
 
   async connect(link: Link): Promise<void> {
+    await evictUsers(this.#host, replicationPorts);
     // From now on, losing the peer suspends all writes.
     await this.#setup('disk-options', this.path, '--fencing=resource-and-stonith');
     const options = [...netOptions, `--shared-secret=${link.pair}`];

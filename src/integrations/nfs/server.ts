@@ -1,6 +1,7 @@
 // Mounts the volume, and exports it with the kernel's NFS server. The units are in /run, so a machine never serves at boot by itself.
 import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { evictUsers } from '../../host/port-holders.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { controlPlane, keepUnits, systemctl } from '../../host/systemd.ts';
@@ -134,7 +135,7 @@ export async function stopIdleServer(host: Host): Promise<void> {
   for (const unit of running.toReversed()) await systemctl(host, 'stop', unit);
 }
 
-/** Exports the folders to these IPv4 addresses. `secure` admits only the ports that a user cannot bind. @throws ServiceError */
+/** Exports the folders to these IPv4 addresses. `secure` admits only low ports, from which the firewall lets no user connect. @throws ServiceError */
 export async function keepExports(host: Host, addresses: readonly string[]): Promise<void> {
   const options = 'rw,sync,secure,no_wdelay,fsid=0,no_subtree_check,no_root_squash';
   // While somebody has flushed the firewall, the server's own requests arrive untranslated, and must not fail.
@@ -168,6 +169,7 @@ export async function startServer(host: Host): Promise<void> {
     );
   if (!(await hasThreads(host)) && (await runningAmong(host, [serverUnit])).length > 0)
     await systemctl(host, 'stop', serverUnit, clientsUnit);
+  await evictUsers(host, [nfsPort]);
   await systemctl(host, 'start', ...units);
 }
 

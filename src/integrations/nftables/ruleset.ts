@@ -109,6 +109,8 @@ function outputRules(policy: Policy): readonly string[] {
       ...oneOf('meta skuid', daemonIds).map(owner => `${ports} ${owner} accept`),
       `${ports} tcp flags & syn == syn drop`,
     ]),
+    // A lab's own NFS server believes the UID in every request from such a port, which users can bind if ip_unprivileged_port_start is low.
+    `tcp sport < 1024 tcp dport 2049 meta skuid >= ${firstUserId} reject with tcp reset`,
     ...rootPorts.flatMap(ports =>
       toMembers.map(match => `${match} ${ports} ${request} meta skuid != 0 reject with tcp reset`),
     ),

@@ -1,6 +1,7 @@
 // The rules for the replicated shared folders. NFS believes the UID in a request, and DRBD believes everything, so only the kernel of a member
-// may reach them. The receiver checks the sender's address and that its port is privileged, and the sender lets nobody else use those. Pure.
-import { nfsPort, replicationPorts, serviceIp } from '../../model/home.ts';
+// may reach them. The receiver checks the sender's address and that its port is privileged, and the sender lets nobody else use those.
+// No rule relies on the kernel to keep users from low ports, because a lab may lower net.ipv4.ip_unprivileged_port_start. Pure.
+import { nfsPort, replicationPorts, serviceIp, storagePorts } from '../../model/home.ts';
 
 export interface StoragePolicy {
   readonly ownIp: string;
@@ -23,7 +24,7 @@ export function storageChains(
   { ownIp, serverIp, members, admitted }: StoragePolicy,
   tunnel: string | undefined,
 ): readonly Chain[] {
-  const ports = setOf([nfsPort, ...replicationPorts]);
+  const ports = setOf(storagePorts);
   const toMember = `ip daddr ${setOf([ownIp, ...members])}`;
   const toStorage = `${toMember} tcp dport ${ports}`;
   const toCopy = `${toMember} tcp dport ${setOf(replicationPorts)}`;
@@ -36,6 +37,10 @@ export function storageChains(
     `tcp dport ${ports} drop`,
   ];
   const output = [
+    `tcp sport ${ports} meta skuid != 0 drop`,
+    // A handshake with SYN cookies has no owner. Neither have DRBD's own, but DRBD sends no data to a listener that has not answered it.
+    `tcp sport ${nfsPort} meta skuid 0 accept`,
+    `tcp sport ${nfsPort} tcp flags & syn == syn drop`,
     `${toStorage} meta skuid != 0 reject with tcp reset`,
     // DRBD's own sockets have no owner. A program of root, such as tailscaled, may connect on behalf of a user.
     `${toCopy} meta skuid 0 reject with tcp reset`,

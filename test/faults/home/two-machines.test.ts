@@ -1,12 +1,14 @@
 // Of two machines, only one votes. So the log survives the loss of the other, and one command replaces it otherwise.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { atHome } from '../../harness/cluster/cluster.ts';
-import { runJobOn, untilStatus } from '../../harness/cluster/observe.ts';
+import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { boot, newStorageCluster, SyncedWriter } from '../../harness/cluster/replicated.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel());
 let lab: Lab;
@@ -22,6 +24,42 @@ step('the standby dies, and the voter goes on', async t => {
   await boot(lab, b);
   await waitForHealthy(a);
 });
+
+step(
+  "where users may bind low ports, one who takes the storage's on the standby gets nothing, and stops nothing",
+  async () => {
+    await asRoot(a, 'clusterctl user add eve');
+    b.writeFile(
+      '/opt/sockets.py',
+      readFileSync(new URL('../../harness/fixtures/sockets.py', import.meta.url)),
+    );
+    // Without its agent, nothing ends her program. Outside of systemd's units, nothing refuses her bind, as on Debian 12.
+    await asRoot(b, 'sysctl net.ipv4.ip_unprivileged_port_start=80; systemctl stop node-agent');
+    const squatter = await b.spawn([
+      'setpriv',
+      '--reuid=eve',
+      'python3',
+      '/opt/sockets.py',
+      'listen',
+      '649',
+      '665',
+    ]);
+    await waitFor(() => squatter.stdout.length > 0, { what: 'eve to listen', timeoutMs: 120_000 });
+    const knock = `socket.create_connection(("${b.ip}", 649), 5, ("", 700))`;
+    assert.match((await attempt(a, `python3 -c 'import socket; ${knock}'`)).text, /timed out/);
+    await asRoot(b, 'systemctl start node-agent');
+    await waitForHealthy(a);
+    const writer = await SyncedWriter.start(a, 'drained');
+    await asRoot(a, 'clusterctl member drain node-a --timeout 5m');
+    await untilOutput(b, 'cat /proc/drbd', /ro:Primary/);
+    await writer.finish(b);
+    assert.deepEqual(squatter.stdout, ['listening']);
+    await asRoot(a, 'clusterctl member resume node-a');
+    await waitForHealthy(a);
+    await asRoot(a, 'clusterctl member drain node-b --timeout 5m; clusterctl member resume node-b');
+    await waitForHealthy(a);
+  },
+);
 
 step('the voter dies, and one command brings the folders back', async t => {
   const writer = await SyncedWriter.start(b, 'voter');
