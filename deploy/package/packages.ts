@@ -11,7 +11,7 @@ import { makeExecutable } from './executable.ts';
 import { workFolder } from './folders.ts';
 import { runtimeFor } from './runtime.ts';
 import type { PackageSettings } from './settings.ts';
-import { compilerPackage, spankPlugins } from './spank.ts';
+import { compilerPackage, reserveGuard, spankPlugins } from './spank.ts';
 import { megabytes, requirePrograms, sizeOf, step } from './tools.ts';
 
 /** The programs that `buildPackages` runs, each with its Debian package. */
@@ -49,7 +49,10 @@ export async function buildPackages(settings: PackageSettings): Promise<readonly
     () => makeExecutable({ architecture, runtime: runtime.program, code, work: join(work, 'executable') }),
     sizeOf,
   );
-  const plugins = await step('SPANK plugin', () => spankPlugins(root, architecture, work));
+  const plugins = await step('SPANK plugin', () => [
+    ...spankPlugins(root, architecture, work),
+    reserveGuard(root, architecture, work),
+  ]);
   const notices = `Node.js\n\n${runtime.licence}\n${noticesOf(root, packages)}`;
   const debs = await step('manual pages', () => [
     clusteros(settings, { executable, addon, notices, plugins }),

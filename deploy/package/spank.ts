@@ -1,6 +1,8 @@
-// Compiles the SPANK plugin (src/jobs/spank.c).
+// Compiles the SPANK plugin (src/jobs/spank.c), and the library that slurmd preloads.
 import { join } from 'node:path';
+import { firstUserId } from '../../src/host/limits.ts';
 import { readScript, withVariables } from '../../src/host/scripts.ts';
+import { files } from '../../src/integrations/slurm/names.ts';
 import { manifestTypes } from '../../src/jobs/images/registry.ts';
 import {
   containerScript,
@@ -44,24 +46,36 @@ export const fuseStandIns: readonly Entry[] = ['squashfuse_ll', 'fuse-overlayfs'
   mode: 0o755,
 }));
 
+/** @throws BuildError */
+function compile(architecture: ArchitectureName, source: string, library: string, macros: object): void {
+  run(compilerFor(architecture), [
+    // Without the C library, the result asks for no version of it, and loads on every release.
+    ...'-shared -fPIC -nostdlib -s -O2 -Wall -Wno-unused-result -Werror'.split(' '),
+    ...Object.entries(macros).map(([name, value]) => `-D${name}=${value}`),
+    source,
+    `-o${library}`,
+  ]);
+}
+
 /** Returns the plugin for each release of SLURM. @throws BuildError */
 export function spankPlugins(root: string, architecture: ArchitectureName, work: string): Entry[] {
   return pluginReleases.map(release => {
     const [year = 0, month = 0] = release.split('.').map(Number);
     const copy = join(work, `spank-${release}.so`);
-    const macros = {
+    compile(architecture, join(root, 'src/jobs/spank.c'), copy, {
       // SLURM_VERSION_NUM in slurm_version.h.
       SLURM_RELEASE: (year << 16) + (month << 8),
       RESOLVE_SCRIPT: JSON.stringify(resolveScript),
       CONTAINER_SCRIPT: JSON.stringify(containerScript),
-    };
-    run(compilerFor(architecture), [
-      // Without the C library, the plugin asks for no version of it, and loads on every release.
-      ...'-shared -fPIC -nostdlib -s -O2 -Wall -Wno-unused-result -Werror'.split(' '),
-      ...Object.entries(macros).map(([name, value]) => `-D${name}=${value}`),
-      join(root, 'src/jobs/spank.c'),
-      `-o${copy}`,
-    ]);
+    });
     return { path: pluginFor(release), copy };
   });
+}
+
+/** @throws BuildError */
+export function reserveGuard(root: string, architecture: ArchitectureName, work: string): Entry {
+  const source = join(root, 'src/integrations/slurm/worker/spare-reserve.c');
+  const copy = join(work, 'spare-reserve.so');
+  compile(architecture, source, copy, { FIRST_USER_ID: firstUserId });
+  return { path: files.reserveGuard, copy };
 }

@@ -77,6 +77,8 @@ const status = z
     wantedGib: count,
     /** The version of the users' settings whose quotas the server of the shared folders has set. */
     quotaVersion: count,
+    /** The version of the users' settings whose users SLURM's accounting knows. It refuses the jobs of all others. */
+    accountingVersion: count,
     /** The version of the users' settings that the namespaces, or the users' kubeconfigs, follow. */
     kubernetesVersion: count,
     /** Changes with the users' tokens for Kubernetes, and reveals nothing about them. */

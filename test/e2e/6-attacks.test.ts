@@ -165,6 +165,43 @@ step('a user cannot create the home folder of somebody else', async () => {
   );
 });
 
+step('a hostile array is refused at once, and costs the others nothing', async () => {
+  const long = `printf '#!/bin/sh\\n#SBATCH --array=%01000000d\\n' 1 | sbatch`;
+  assert.match(await login('eve', a, long), /array_inx must not be longer than 4096/);
+  assert.match(await login('eve', a, 'sbatch --array=0-999999999 --wrap true'), /Invalid job array/);
+  assert.equal(
+    await login('ada', a, 'for _ in 1 2; do sbatch -QH --mem=10 --wrap true; done; scancel --me'),
+    '',
+  );
+});
+
+step("nobody's subordinate IDs contain a person, and such an ID cannot submit", async () => {
+  const b = lab.host('node-b');
+  const rangesOfEve = await Promise.all(
+    members.map(each => shell(each, 'grep -h ^eve: /etc/subuid /etc/subgid')),
+  );
+  assert.deepEqual([...new Set(rangesOfEve)], ['eve:2046754816:65536\n'.repeat(2)]);
+  const asSubordinate = ['setpriv', '--reuid=2046754817', '--regid=2046754817', '--clear-groups'];
+  const { stderr } = await a.run([...asSubordinate, 'sbatch', '--chdir=/tmp', '--wrap=true']);
+  assert.match(stderr, /UID 2046754817 has no account/);
+  const grant = '--add-subuids 231072-296607 --add-subgids 231072-296607';
+  await shell(b, `useradd --system mal; usermod --uid 1400 ${grant} mal`);
+  const refusal = (await a.run(['clusterctl', 'user', 'add', 'vic', '--uid', '261098'])).stderr;
+  assert.match(refusal, /on node-b, mal has subordinate IDs with which she can act as vic/);
+  await shell(b, /"(usermod .*)"/.exec(refusal)?.[1] ?? 'false');
+  await control(a, 'user', 'add', 'vic', '--uid', '261098', '--ssh-key', '/root/key.pub');
+  assert.equal(await login('vic', a, 'srun --quiet --mem=10 id -u'), '261098\n');
+  // Without the cluster, the third account would get the range from 231072.
+  assert.equal(
+    await shell(b, 'for n in 1 2 3; do useradd -u 140$n own$n; done; grep ^own3: /etc/subuid'),
+    'own3:261099:65536\n',
+  );
+  await shell(b, `usermod ${grant} mal`);
+  await untilOutput(a, 'clusterctl status', /mal has subordinate IDs with which she can act as vic/);
+  await shell(b, 'userdel mal');
+  await waitForHealthy(a);
+});
+
 step('a user cannot become root through a container', async () => {
   // slurmstepd, which is root, reads the options. This stand-in for Apptainer shows who gets them.
   a.writeFile('/usr/local/bin/apptainer', '#!/bin/sh\nid -un\n', { mode: 0o755 });

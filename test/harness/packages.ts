@@ -33,6 +33,7 @@ export const suitePackages: Readonly<Record<string, readonly string[]>> = {
     ...diskTools,
     'fish',
     'lua-check',
+    'lua5.1',
     'netplan.io',
     'pyflakes3',
     'shellcheck',

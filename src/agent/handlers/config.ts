@@ -329,6 +329,8 @@ export function unappliedOn(agent: Agent, section: string, id: string): string |
   const { services = [] } = agent.record(id) ?? {};
   if (section === 'users' && services.some(({ status }) => (status?.quotaVersion ?? version) < version))
     return 'setting the quotas';
+  if (section === 'users' && services.some(({ status }) => (status?.accountingVersion ?? version) < version))
+    return "updating SLURM's accounting";
   const behind = services.find(({ status }) => (status?.kubernetesVersion ?? version) < version);
   if (section === 'users' && behind) return behind.detail || 'updating Kubernetes';
   // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.

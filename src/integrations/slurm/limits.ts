@@ -104,8 +104,14 @@ export const jobIdGap = 10_000;
 export const requestsMax = 1024;
 /** The options of a larger submission are not recorded, so that all records fit into a copy of the state. */
 export const requestBytesMax = 64 * 1024;
-/** What the scripts and environments of one user's jobs may take: a quarter of the largest state that can be copied. */
-export const userScriptMibMax = 256;
+/** What the scripts, arguments and environments of one user's jobs may take: a quarter of the largest state that can be copied. */
+export const userMibMax = 256;
+/** Jobs in the queue, with each task of an array (MaxJobCount). A longer queue could not be copied to the standbys. */
+export const queueJobsMax = 80_000;
+/** Tasks in one array (MaxArraySize). */
+export const arraySizeMax = 20_001;
+/** Waiting and running jobs of one user (MaxSubmitJobsPerUser). The largest array fits, and three such users leave room for the others. */
+export const userJobsMax = 25_000;
 /** Timeout for sbatch when it resubmits a lost job. This leaves sbatch several seconds to retry. Without a timeout, a script that contains "#SBATCH --wait" would block sbatch forever, because the job is submitted on hold. */
 export const offerTimeoutMs = 10_000;
 /** Number of attempts to resubmit a job while slurmctld is responding. After that, the job is listed as lost. */

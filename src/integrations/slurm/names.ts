@@ -50,6 +50,8 @@ export const files = {
   /** Lists the SPANK plugins: the machine's own, and the one for containers. */
   pluginsConf: '/etc/slurm/clusteros-plugstack.conf',
   containerScript,
+  /** The package has this library, which slurmd preloads (worker/spare-reserve.c). */
+  reserveGuard: '/usr/lib/clusteros/spare-reserve.so',
   /** Earlier versions wrote it, for "srun --container". It made root run the script above. */
   ociConf: '/etc/slurm/oci.conf',
   /** slurmctld looks for this script in the same folder as its configuration file. */
@@ -64,6 +66,8 @@ export const files = {
   /** The highest job ID in the history of a lost cluster that was restored. */
   restoredJobId: '/var/lib/slurm/slurmctld/restored-job-id',
   accountingDump: '/var/lib/slurm/slurmctld/accounting.sql.gz',
+  /** Has a line USER|ACCOUNT for each association that the lab has made itself. job_submit.lua reads it. */
+  labAssociations: '/var/lib/slurm/slurmctld/lab-associations',
   /** Exists once the cluster has had a GPU. */
   gpuMark: '/var/lib/slurm/slurmctld/has-had-gpus',
   /** slurmctld writes this file as the user slurm, so the folder must belong to that user. */
@@ -106,6 +110,9 @@ export const folders = {
   /** Script and environment of the job being resubmitted. The folder is in memory, and only the job's user can read the files. */
   offer: '/run/clusteros-offer',
 } as const;
+
+/** job_submit.lua leaves a file with this prefix and a UID in `folders.mail`, for a user whom the accounting does not know. */
+export const newcomerPrefix = 'newcomer.';
 
 /** The supervisor writes this message to slurmctld's log, so that both the log and `clusterctl` show why slurmctld stopped. */
 export const leaseEndText = 'ClusterOS stopped slurmctld because its lease was not renewed';

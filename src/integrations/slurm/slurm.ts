@@ -31,7 +31,7 @@ import {
 } from './accounting/accounting.ts';
 import { regularCatchUps } from './accounting/catch-up.ts';
 import { assignmentMark, mariadbd } from './accounting/database.ts';
-import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
+import { hasLimits, newcomersOn, regularAssociations } from './accounting/fair-share.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
 import { accountsPiece, restoreAccounts } from './accounting/transfer.ts';
 import { slurmCapabilities, slurmFacts } from './capabilities.ts';
@@ -354,7 +354,7 @@ function accountingGroup(parts: Parts): RoleGroup {
     run: (host, view, { token }) => dump(host, view, token),
   };
   const fairShare = {
-    problem: 'fair share is not up to date',
+    problem: 'new users cannot submit jobs, and limits are not up to date',
     warns: true,
     run: regularAssociations(),
   } as const;
@@ -363,8 +363,10 @@ function accountingGroup(parts: Parts): RoleGroup {
   let isReady = false;
   return {
     name: role,
-    watch: async host =>
-      `${await pidsOf(host, [slurmdbd, mariadbd])} ${isReady && (await textOf(host, '/etc/passwd'))}`,
+    async watch(host) {
+      const people = isReady && `${await textOf(host, '/etc/passwd')} ${await newcomersOn(host)}`;
+      return `${await pidsOf(host, [slurmdbd, mariadbd])} ${people}`;
+    },
     restMs: () => accountsWriteMs,
     async pass(host, view, onReport) {
       const controller = controllerAssignment(view);

@@ -142,18 +142,29 @@ step('a job whose output is a named pipe does not keep its node', async () => {
   await runJobOn(worker);
 });
 
-step('a user cannot fill the queue, with jobs or with scripts', async () => {
-  const arrays =
-    'for n in 1 2 3 4; do timeout 20 sbatch -H --mem=10 --array=1-20000 -o /dev/null --wrap true; done';
+step('a user cannot fill the queue, with jobs, scripts or arguments', async () => {
+  const errorsOf = async (script: string) => (await a.run(asEve(script), { timeoutMs: 240_000 })).stderr;
+  const submit = 'sbatch -H --mem=10 -o /dev/null';
   assert.match(
-    (await a.run(asEve(arrays), { timeoutMs: 120_000 })).stderr,
-    /you may have \d+ jobs in the queue, and have 400\d\d/,
+    await errorsOf(`for n in 1 2; do ${submit} --array=1-+20000 --wrap true; done`),
+    /QOSMaxSubmitJobPerUserLimit/,
+  );
+  assert.equal(await shell(a, 'squeue -hru eve | wc -l'), '20000\n');
+  const tooMuch = /environments of your jobs would take over 256 MiB/;
+  const megabyte = `echo '#!/bin/sh' >/tmp/small; word=$(printf %0100000d 0); set -- "$word"{0..9}`;
+  assert.match(await errorsOf(`${megabyte}; ${submit} --array=1-1000 /tmp/small "$@"`), tooMuch);
+  assert.match(
+    await errorsOf(
+      `set -- ""; for _ in {1..16}; do set -- "$@" "$@"; done; ${submit} --array=1-100 /tmp/small "$@"`,
+    ),
+    tooMuch,
   );
   const scripts = `{ echo '#!/bin/sh'; head -c 4000000 /dev/zero | tr '\\0' '#'; } >/tmp/big
-for n in {1..80}; do sbatch -H --mem=10 -o /dev/null /tmp/big || break; done`;
+for n in {1..60}; do ${submit} /tmp/big || break; done`;
+  assert.doesNotMatch(await errorsOf(scripts), tooMuch);
   assert.match(
-    (await a.run(asEve(scripts), { timeoutMs: 240_000 })).stderr,
-    /environments of your jobs take 256 MiB/,
+    await errorsOf(`${megabyte}; for n in {1..60}; do ${submit} /tmp/small "$@" || break; done`),
+    tooMuch,
   );
   await runJobOn(worker);
   await done(a, asEve('scancel --me'), 120_000);

@@ -41,6 +41,27 @@ test("SLURM saves its queue and its accounts in root's reserve while a user keep
     'sacct -anX --name=full -o state; df --output=avail /disk',
     /COMPLETED\s+Avail\s+0\n/,
   );
+  // slurmstepd and slurmd write these files as root.
+  const reserve = async () => Number(await shell(host, 'stat -fc %f /disk'));
+  const blocks = await reserve();
+  const onHost = `srun --mem=10 -w ${host.name}`;
+  await host.run(
+    asUser(`${onHost} --label -o /var/tmp/fill%t sh -c 'yes $(printf %0900d 0) | head -c 300M'`),
+    { timeoutMs: 240_000 },
+  );
+  await shell(host, 'install -m 666 /dev/null /var/tmp/fill-of-root0');
+  await host.run(
+    asUser(`${onHost} --label -o /var/tmp/fill-of-root%t sh -c 'yes $(printf %0900d 0) | head -c 60M'`),
+    { timeoutMs: 240_000 },
+  );
+  const copy = await host.run(
+    asUser(`head -c 100M /dev/urandom >big; salloc --mem=10 -w ${host.name} sbcast big /var/tmp/fill-copy`),
+    { timeoutMs: 240_000 },
+  );
+  assert.match(copy.stderr, /REQUEST_FILE_BCAST/);
+  const usedMib = ((blocks - (await reserve())) * 4096) / 2 ** 20;
+  assert.ok(usedMib < 30, `${usedMib} MiB of the reserve are gone`);
+  assert.doesNotMatch(await shell(host, `sinfo -hn ${host.name} -o %T`), /drain/);
   await shell(host, 'pkill --uid ada; sleep 1; rm /var/tmp/fill*');
   await untilSettled(lab);
   assert.equal(await agent(), before);

@@ -182,6 +182,22 @@ test('limits and waiting jobs survive a move of the controller', async () => {
   await ada('scancel --me');
 });
 
+test('a job runs under an account that the lab has given its user, and otherwise under her own', async () => {
+  const accountOf = (user: typeof ada) => user('srun --account=grant printenv SLURM_JOB_ACCOUNT');
+  // A change of the users spares the five minutes until the agent looks again.
+  await shell(
+    people.a,
+    'sacctmgr -i add account grant; sacctmgr -i add user bob.b account=grant; clusterctl user set bob.b --shares 3',
+  );
+  await untilOutput(
+    people.b,
+    'runuser -u bob.b -- srun -D / -A grant printenv SLURM_JOB_ACCOUNT',
+    /^grant$/m,
+  );
+  assert.equal(await accountOf(bob), 'grant\n');
+  assert.equal(await accountOf(ada), 'clusteros\n');
+});
+
 test('a partition can have a number as its name', async () => {
   const settings =
     '{ accounting: { enabled: true }, partitions: [{ name: main, default: true }, { name: 2080 }] }';

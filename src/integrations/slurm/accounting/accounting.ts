@@ -238,4 +238,6 @@ StorageType=accounting_storage/mysql
 StorageHost=localhost
 StorageUser=slurm
 StorageLoc=${schema}
+# Otherwise, a user with a capital letter in her name would have no association, and could not submit.
+Parameters=PreserveCaseUser
 `;

@@ -1,15 +1,19 @@
 // Gives each user an association in the accounting, with the shares and limits of `clusterctl user set` (sacctmgr(1)). SLURM then computes
 // the priorities (slurm.schedmd.com/fair_tree.html).
 
-import { textOrEmpty } from '../../../host/file-text.ts';
+import { keepFiles, textOrEmpty } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import { firstUserId } from '../../../host/limits.ts';
+import { accountName } from '../../../model/accounts.ts';
 import { isSystemId } from '../../../model/limits.ts';
+import type { ServiceReport } from '../../../model/report.ts';
 import { settingsIn, type User } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { outputOf, squeue } from '../commands.ts';
 import { pidOf, slurmctld } from '../daemons/daemons.ts';
+import { userJobsMax } from '../limits.ts';
+import { files, folders, newcomerPrefix } from '../names.ts';
 import { isServing } from '../plan/candidates.ts';
 
 /** The associations in this account belong to ClusterOS. Users that an operator has put into another account are left alone. */
@@ -17,7 +21,7 @@ const account = 'clusteros';
 /** How often to look for users from a directory service, and for changes made by hand. */
 const intervalMs = 300_000;
 
-/** Whether SLURM must enforce limits. It then also rejects users without an association. */
+/** Whether some user has a limit of her own. */
 export const hasLimits = (view: ClusterView): boolean =>
   settingsIn(view)?.users.some(each => (each.maxJobs ?? each.maxCores ?? each.maxGpus) !== undefined) ===
   true;
@@ -46,6 +50,7 @@ async function associationsOn(host: Host) {
     const [its, user = '', shares, jobs, tres = ''] = row.split('|');
     const limit = (name: string) => Number(new RegExp(`${name}=(\\d+)`).exec(tres)?.[1] ?? -1);
     return {
+      account: its,
       isOurs: its === account,
       user,
       shares: Number(shares),
@@ -56,8 +61,17 @@ async function associationsOn(host: Host) {
   });
 }
 
-/** The people who have an account on this machine or a job. slurmctld must be able to look a user up when the association appears. */
-async function peopleOn(host: Host): Promise<ReadonlySet<string>> {
+/** The UIDs of those whom job_submit.lua has told to try again, because they have no association yet. */
+export async function newcomersOn(host: Host): Promise<readonly string[]> {
+  const names = (await host.listFolder(folders.mail)).filter(name => name.startsWith(newcomerPrefix));
+  return names.map(name => name.slice(newcomerPrefix.length)).filter(uid => /^\d+$/.test(uid));
+}
+
+/**
+ * The people who have an account on this machine or a job, and those with one of `uids`. slurmctld must be able to look a user up when the
+ * association appears.
+ */
+async function peopleOn(host: Host, uids: readonly string[]): Promise<ReadonlySet<string>> {
   const accounts = (await outputOf(host, 'listing the users', ['getent', 'passwd']))
     .split('\n')
     .map(line => line.split(':'));
@@ -65,12 +79,32 @@ async function peopleOn(host: Host): Promise<ReadonlySet<string>> {
     .filter(([, , uid]) => Number(uid) >= firstUserId && !isSystemId(Number(uid)))
     .map(([name = '']) => name);
   const queued = (await squeue(host, '--all', '--format', '%u')).split('\n');
-  return new Set([...names, ...queued].filter(name => /^[a-z_][a-z0-9_.@-]*$/.test(name)));
+  const asked = (await entriesOf(host, 'passwd', uids)).map(([name = '']) => name);
+  // squeue prints the UID of a user who has no account.
+  const known = [...names, ...queued.filter(name => !/^\d+$/.test(name)), ...asked];
+  return new Set(known.filter(name => accountName.safeParse(name).success));
 }
 
-async function matchAssociations(host: Host, users: readonly User[]): Promise<void> {
-  const [people, before] = [await peopleOn(host), await associationsOn(host)];
-  const added = [...people].filter(name => !before.some(({ user }) => user === name));
+/** Keeps one user from filling the queue. Every job has the QOS `normal`, unless the lab has made others. A limit of the lab stays. */
+async function limitSubmissions(host: Host): Promise<void> {
+  const present = await sacctmgr(host, 'show', 'qos', 'normal', 'format=name,maxsubmitjobsperuser');
+  if (present.trim() === 'normal|')
+    await sacctmgr(host, 'modify', 'qos', 'normal', 'set', `maxsubmitjobsperuser=${userJobsMax}`);
+}
+
+async function matchAssociations(
+  host: Host,
+  users: readonly User[],
+  people: ReadonlySet<string>,
+): Promise<void> {
+  const before = await associationsOn(host);
+  const ofLab = before
+    .filter(({ isOurs, user }) => !isOurs && user !== '')
+    .map(each => `${each.user}|${each.account}\n`);
+  await keepFiles(host, { [files.labAssociations]: `\n${ofLab.join('')}`.toLowerCase() });
+  // The database ignores the case of a name, and adding one twice would fail for everybody.
+  const known = new Set(before.map(({ user }) => user.toLowerCase()));
+  const added = [...people].filter(name => !known.has(name.toLowerCase()));
   if (added.length > 0 && !before.some(({ isOurs }) => isOurs))
     await sacctmgr(host, 'add', 'account', account);
   if (added.length > 0) await sacctmgr(host, 'add', 'user', `name=${added.join()}`, `account=${account}`);
@@ -93,7 +127,7 @@ async function matchAssociations(host: Host, users: readonly User[]): Promise<vo
   }
 }
 
-/** When limits come into force, SLURM blocks the waiting jobs that have no association, until somebody gives them an account. */
+/** When the accounting begins, SLURM blocks the waiting jobs that have no association, until somebody gives them an account. */
 async function unblockJobs(host: Host): Promise<void> {
   const waiting = await squeue(host, '--all', '--states', 'PENDING', '--format', '%F %r');
   for (const id of new Set(waiting.match(/^\d+(?= InvalidAccount$)/gm)))
@@ -109,11 +143,23 @@ async function unblockJobs(host: Host): Promise<void> {
 /** Returns a step that updates the associations when the users have changed. It rejects with a ServiceError. */
 export function regularAssociations() {
   let last = { goal: '', atMs: 0 };
-  return async (host: Host, view: ClusterView, { token }: { readonly token: number }): Promise<void> => {
-    const goal = `${token} ${await pidOf(host, slurmctld)} ${view.settings.users?.version} ${await textOrEmpty(host, '/etc/passwd')}`;
-    if (!isServing(view) || (goal === last.goal && Math.abs(view.wallMs - last.atMs) < intervalMs)) return;
-    await matchAssociations(host, settingsIn(view)?.users ?? []);
-    if (hasLimits(view)) await unblockJobs(host);
+  let accountingVersion = 0;
+  return async (host: Host, view: ClusterView, { token }: ServiceReport): Promise<Partial<ServiceReport>> => {
+    const { version = 0 } = view.settings.users ?? {};
+    const goal = `${token} ${await pidOf(host, slurmctld)} ${version} ${await textOrEmpty(host, '/etc/passwd')}`;
+    const newcomers = await newcomersOn(host);
+    const isCurrent = goal === last.goal && Math.abs(view.wallMs - last.atMs) < intervalMs;
+    if (!isServing(view) || (isCurrent && newcomers.length === 0)) return { status: { accountingVersion } };
+    for (const uid of newcomers) await host.removeFile(`${folders.mail}/${newcomerPrefix}${uid}`);
+    const { users = [] } = settingsIn(view) ?? {};
+    // A directory service may know a user of the cluster without listing her.
+    const people = await peopleOn(host, [...newcomers, ...users.map(({ uid }) => String(uid))]);
+    await limitSubmissions(host);
+    await matchAssociations(host, users, people);
+    await unblockJobs(host);
     last = { goal, atMs: view.wallMs };
+    // The account of a new user may still be on its way to this machine.
+    if (users.every(({ name }) => people.has(name))) accountingVersion = version;
+    return { status: { accountingVersion } };
   };
 }

@@ -4,7 +4,14 @@
 import { confMark } from '../../../host/file-text.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
 import { plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
-import { fairShareWeight, messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
+import {
+  arraySizeMax,
+  fairShareWeight,
+  messageTimeoutS,
+  nodeConnectTimeoutS,
+  queueJobsMax,
+  slurmNodesMax,
+} from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
 import { partitionFeature, partitionsOf, type SlurmPartition, selectsNodes } from './node-resources.ts';
 
@@ -25,8 +32,6 @@ export interface SlurmConf {
   readonly contains?: boolean;
   /** Only for slurmctld: whether the cluster has the partition `gpu` even if the settings lack it. */
   readonly hasGpus?: boolean;
-  /** Only for slurmctld: whether some user has a limit. */
-  readonly enforcesLimits?: boolean;
   /** slurmdbd's address, as seen by the daemon that reads this file. If undefined, accounting is disabled. */
   readonly accountingHost?: string;
   /**
@@ -53,7 +58,6 @@ export function slurmConfText({
   hasNamespaces = false,
   contains = hasNamespaces,
   hasGpus = false,
-  enforcesLimits = false,
   accountingHost,
   local,
 }: SlurmConf): string {
@@ -71,9 +75,8 @@ export function slurmConfText({
     PlugStackConfig: files.pluginsConf,
     // Otherwise, a job would get the groups that its user has on the controller, whose numbers can mean docker or sudo here.
     LaunchParameters: 'disable_send_gids',
-    // Each task of an array counts as a job. A longer queue could not be copied to the standbys.
-    MaxArraySize: 20_001,
-    MaxJobCount: 80_000,
+    MaxArraySize: arraySizeMax,
+    MaxJobCount: queueJobsMax,
     ScronParameters: 'enable',
     // Otherwise, some builds of slurmd leave out Intel's efficient cores, and others do not.
     SlurmdParameters: 'allow_ecores',
@@ -81,7 +84,8 @@ export function slurmConfText({
     ...(hasNamespaces && allowsNamespaces(settings) && { JobContainerType: 'job_container/tmpfs' }),
     ...(hasScratch && { TmpFS: scratchFolder }),
     ...(isAccounted && fairShare),
-    ...(isAccounted && enforcesLimits && { AccountingStorageEnforce: 'limits' }),
+    // SLURM then also refuses users without an association (accounting/fair-share.ts).
+    ...(isAccounted && { AccountingStorageEnforce: 'limits' }),
   }).map(([key, value]) => unlessSet(key, String(value)));
   const partitions = partitionsOf(settings, hasGpus).map(each => partitionLines(each, isAccounted));
   return `${confMark}
@@ -173,7 +177,8 @@ function measuringLines(confines: boolean, isAccounted: boolean): string {
   return `JobAcctGatherType=jobacct_gather/${confines ? 'cgroup' : 'linux'}\nJobAcctGatherFrequency=10\n`;
 }
 
-function accountingLines(host: string | undefined): string {
+/** @param host of slurmdbd; undefined without accounting */
+export function accountingLines(host: string | undefined): string {
   if (host === undefined) return 'AccountingStorageType=accounting_storage/none\n';
   return `AccountingStorageType=accounting_storage/slurmdbd
 AccountingStorageHost=${host}

@@ -16,7 +16,6 @@ import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
 import { roleLeaseMarginMs, roleLeaseMs } from '../../../reconcile/limits.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { canKeepAccounts } from '../accounting/accounting.ts';
-import { hasLimits } from '../accounting/fair-share.ts';
 import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
 import { confines, hasNamespaces, operatorLines } from '../config/node-conf.ts';
@@ -156,9 +155,6 @@ async function confsFor(
     confines: confines(view),
     hasNamespaces: hasNamespaces(view),
     hasGpus: await hasHadGpus(host, view),
-    // SLURM refuses the jobs of users without an association, so wait until the accounting has run once.
-    enforcesLimits:
-      hasLimits(view) && (await host.listFolder(folders.state)).includes(basename(files.accountingDump)),
     ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: '127.0.0.1' } : {}),
   };
   return {

@@ -1,4 +1,5 @@
 -- slurmctld runs this Lua 5.1 script for each submission. job-submit.ts puts the table `config` before it.
+-- It runs inside slurmctld's lock. So no pattern and no loop may see a user's text before `oversized` has passed it.
 -- luacheck: read globals config slurm, globals slurm_job_submit slurm_job_modify, max line length 160
 
 -- slurmctld answers sbatch a few seconds before it saves the job. Until then, only config.requests contains the job's options.
@@ -17,23 +18,41 @@ local function text(value)
   return (tostring(value):gsub("[\\\n]", { ["\\"] = "\\\\", ["\n"] = "\\n" }))
 end
 
+-- Gives a resubmitted job the variables that sbatch has overwritten. Any user may do this, because it is the job's own environment.
+local function restore(environment, handed)
+  if handed:sub(1, #config.restore_mark) ~= config.restore_mark then return end
+  local next_variable = handed:gmatch("\n([%w_]+)=([^\n]*)")
+  -- Each assignment searches the whole environment.
+  for _ = 1, config.restored_variables_max do
+    local name, value = next_variable()
+    if not name then return end
+    environment[name] = value
+  end
+end
+
+-- Even an empty argument takes memory in slurmctld.
+local function bytes_in(arguments)
+  local bytes = 0
+  for _, each in pairs(arguments or {}) do bytes = bytes + #each + 64 end
+  return bytes
+end
+
 local function keep(job)
   -- srun and salloc have no script, so they cannot be resubmitted. Their callers wait and see the error.
   if not job.script or job.script == "" then return end
   local environment = job.environment
   local handed = environment[config.request_variable]
   environment[config.request_variable] = ""
-  -- A resubmitted job: restore what sbatch has overwritten. Any user may do this, because it is the job's own environment.
-  if handed and handed:sub(1, #config.restore_mark) == config.restore_mark then
-    for name, value in handed:gmatch("\n([%w_]+)=([^\n]*)") do environment[name] = value end
-  end
+  if handed and #handed <= config.request_bytes_max then restore(environment, handed) end
+  local arguments = job.argv or {}
+  -- This only saves work. The record's own length decides.
+  if bytes_in(arguments) > 4 * config.request_bytes_max then return end
   local request = random_name()
   local lines = { "request=" .. request }
   for _, field in ipairs(config.fields) do
     local value = job[field]
     if value ~= nil then lines[#lines + 1] = field .. "=" .. text(value) end
   end
-  local arguments = job.argv or {}
   for i = 1, (job.argc or 0) - 1 do lines[#lines + 1] = "argument=" .. text(arguments[i]) end
   local record = table.concat(lines, "\n")
   if #record > config.request_bytes_max then return end
@@ -78,63 +97,103 @@ local function warn_about_tmp(job)
   slurm.log_user('%s', "warning: the output will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder")
 end
 
--- SLURM's own limits for each user need accounting, and none of them counts bytes.
--- The tasks and the bytes of each user in the queue. slurmctld replaces its table of jobs at most once a second,
--- so the submissions in between are added here.
-local counted = { sizes = {} }
+-- SLURM checks the lengths only after this script has run.
+local function oversized(job)
+  for field, most in pairs(config.text_bytes_max) do
+    if #(job[field] or "") > most then return string.format("the job's %s must not be longer than %d characters", field, most) end
+  end
+  if (job.argc or 0) > config.arguments_max then return "a job can have at most " .. config.arguments_max .. " arguments: list them in a file" end
+end
 
-local function size_of(id)
-  local bytes = 0
+local function barred(job)
+  local reason = (content(config.refused_users) or ""):match(string.format("\n%.0f ([^\n]*)", job.user_id))
+  if reason then return reason end
+  -- Such as a subordinate UID, which would have limits of its own.
+  if not job.user_name then
+    return string.format('UID %.0f has no account in the cluster: ask an administrator to run "clusterctl user add" for you', job.user_id)
+  end
+end
+
+-- MaxSubmitJobsPerUser counts neither bytes nor ended jobs, which keep their places in the queue for some minutes (MinJobAge).
+-- `accepted` has both for each user, from slurmctld's table of jobs.
+local accepted = { sizes = {} }
+
+local function size_of(job)
+  local size = { files = 0, arguments = bytes_in(job.argv) }
   for _, name in ipairs({ "script", "environment" }) do
-    local file = io.open(string.format("%s/hash.%d/job.%d/%s", config.state, id % 10, id, name))
+    local file = io.open(string.format("%s/hash.%d/job.%d/%s", config.state, job.job_id % 10, job.job_id, name))
     if file then
-      bytes = bytes + file:seek("end")
+      size.files = size.files + file:seek("end")
       file:close()
     end
   end
-  return bytes
+  return size
 end
 
-local function count()
-  local fresh = { jobs = slurm.jobs, all = 0, tasks = {}, bytes = {}, sizes = {} }
-  fresh.max = tonumber(content(config.controller_conf):lower():match(".*\nmaxjobcount%s*=%s*(%d+)") or 10000)
+local function count_accepted()
+  local fresh = { jobs = slurm.jobs, sizes = {}, places = {}, bytes = {} }
   for _, job in pairs(slurm.jobs) do
     local id, user, tasks = job.job_id, job.user_id, math.max(1, job.array_task_cnt or 1)
-    fresh.sizes[id] = counted.sizes[id] or size_of(id)
-    fresh.all = fresh.all + tasks
-    fresh.tasks[user] = (fresh.tasks[user] or 0) + tasks
-    fresh.bytes[user] = (fresh.bytes[user] or 0) + fresh.sizes[id]
+    local size = accepted.sizes[id] or size_of(job)
+    fresh.sizes[id] = size
+    fresh.places[user] = (fresh.places[user] or 0) + tasks
+    -- The tasks of an array share the files, but each gets a copy of the arguments and the dependency.
+    fresh.bytes[user] = (fresh.bytes[user] or 0) + size.files + tasks * (size.arguments + #(job.orig_dependency or ""))
   end
-  counted = fresh
+  accepted = fresh
 end
 
--- Such as "1,3,10-20:2%4" (sbatch(1), --array).
-local function tasks_in(array)
+-- An upper bound that holds however SLURM reads the text: no two tasks have the same index.
+local function tasks_at_most(array)
   if not array then return 1 end
-  local tasks = 0
-  for range in array:gsub("%%.*", ""):gmatch("[^,]+") do
-    local first, last = range:match("(%d+)%-(%d+)")
-    tasks = tasks + (first and math.floor(math.abs(last - first) / math.max(1, tonumber(range:match(":(%d+)") or 1))) or 0) + 1
-  end
-  return tasks
+  if not array:find("-", 1, true) then return #array end
+  local highest = 0
+  for digits in array:gmatch("%d+") do highest = math.max(highest, tonumber(digits)) end
+  return math.min(highest + 1, config.array_size_max)
 end
 
--- A user may have three quarters of the places that the others leave, so there is always room for the next one.
-local function refusal_of(job)
-  local barred = (content(config.refused_users) or ""):match(string.format("\n%.0f ([^\n]*)", job.user_id))
-  if barred then return barred end
-  if counted.jobs ~= slurm.jobs then count() end
-  local user, tasks = job.user_id, tasks_in(job.array_inx)
-  local own, bytes = counted.tasks[user] or 0, (counted.bytes[user] or 0) + #(job.script or "")
-  local most = math.floor(0.75 * (counted.max - counted.all + own))
-  -- SLURM has a better message for an array that is too large by itself.
-  if own > 0 and own + tasks > most then
-    return string.format("you may have %d jobs in the queue, and have %d: wait until some have ended", most, own)
+-- slurmctld renews its table once a second. Until then, what a user has sent counts against her, and against nobody else.
+local sent = {}
+
+local function beyond_share(job)
+  if accepted.jobs ~= slurm.jobs then count_accepted() end
+  if sent.at ~= os.time() then sent = { at = os.time(), places = {}, bytes = {} } end
+  local user, tasks = job.user_id, tasks_at_most(job.array_inx)
+  local sent_places, sent_bytes = sent.places[user] or 0, sent.bytes[user] or 0
+  local places, bytes = accepted.places[user] or 0, accepted.bytes[user] or 0
+  local new_bytes = #(job.script or "") + tasks * (bytes_in(job.argv) + #(job.dependency or ""))
+  local queue_size = tonumber(content(config.controller_conf):lower():match(".*\nmaxjobcount%s*=%s*(%d+)") or 10000)
+  local places_max, bytes_max = queue_size / 2, config.user_mib_max * 2 ^ 20
+  if places >= places_max then
+    return string.format("you have %.0f jobs in the queue, with those that have just ended: wait some minutes", places)
   end
-  if bytes > config.script_mib_max * 2 ^ 20 then
-    return "the scripts and environments of your jobs take " .. config.script_mib_max .. " MiB: wait until some have ended, or keep data in files"
+  if bytes + new_bytes > bytes_max then
+    return "the scripts, arguments and environments of your jobs would take over " .. config.user_mib_max ..
+      " MiB: wait until some have ended, or keep data in files"
   end
-  counted.all, counted.tasks[user], counted.bytes[user] = counted.all + tasks, own + tasks, bytes
+  if places + sent_places >= places_max or bytes + sent_bytes + new_bytes > bytes_max then
+    return "you are submitting too much at once", config.try_again
+  end
+  sent.places[user], sent.bytes[user] = sent_places + tasks, sent_bytes + new_bytes
+end
+
+local function has_own_accounting()
+  return content(config.controller_conf):find(config.own_accounting, 1, true)
+end
+
+-- SLURM refuses a user whom the accounting does not know, and a directory service may not list its people. The agent adds her
+-- when it finds the file (accounting/fair-share.ts).
+local function newcomer(job)
+  if job.default_account or not has_own_accounting() then return end
+  assert(assert(io.open(string.format("%s%.0f", config.newcomer_prefix, job.user_id), "w")):close())
+  return 'the accounting does not know you yet. If this lasts, run "clusterctl status"', config.try_again
+end
+
+-- A script from another cluster names an account there. SLURM falls back to her own only while it enforces no limits.
+local function use_known_account(job)
+  if not job.account or not job.default_account or not has_own_accounting() then return end
+  local association = "\n" .. job.user_name .. "|" .. job.account .. "\n"
+  if not (content(config.lab_associations) or ""):find(association:lower(), 1, true) then job.account = job.default_account end
 end
 
 local function given(value, unset)
@@ -211,14 +270,23 @@ local function stay_in_site(job, partitions)
   slurm.log_user('%s', "warning: no site is large enough for this job, so it may span several, and its messages will be slow")
 end
 
-function slurm_job_submit(job, partitions)
-  local checked, refusal = pcall(refusal_of, job)
-  if not checked then pcall(slurm.log_error, "ClusterOS cannot count the jobs: %s", tostring(refusal))
-  elseif refusal then
-    slurm.log_user('%s', refusal)
-    return slurm.ERROR
+-- Each check returns nothing, or a message and perhaps an error number. Returns the answer for slurmctld if one of them refuses the job.
+local function refusal_by(checks, job)
+  for _, check in ipairs(checks) do
+    local checked, message, code = pcall(check, job)
+    if not checked then
+      pcall(slurm.log_error, "ClusterOS cannot check a job: %s", tostring(message))
+    elseif message then
+      slurm.log_user('%s', message)
+      return code or slurm.ERROR
+    end
   end
-  for _, step in ipairs({ prefer_only_job, warn_about_mail, warn_about_tmp, stay_in_site }) do
+end
+
+function slurm_job_submit(job, partitions)
+  local refusal = refusal_by({ oversized, barred, newcomer, beyond_share }, job)
+  if refusal then return refusal end
+  for _, step in ipairs({ use_known_account, prefer_only_job, warn_about_mail, warn_about_tmp, stay_in_site }) do
     local done, why = pcall(step, job, partitions)
     if not done then pcall(slurm.log_error, "ClusterOS cannot check a job submission: %s", tostring(why)) end
   end
@@ -227,6 +295,6 @@ function slurm_job_submit(job, partitions)
   return slurm.SUCCESS
 end
 
-function slurm_job_modify()
-  return slurm.SUCCESS
+function slurm_job_modify(change)
+  return refusal_by({ oversized }, change) or slurm.SUCCESS
 end

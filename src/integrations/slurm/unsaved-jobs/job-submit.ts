@@ -1,10 +1,11 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
 // has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
-// job. It also keeps one user from filling the queue, lets a user's only job go first, keeps a job within one site, and warns about mail or output that nobody would get.
+// job. It also refuses what SLURM's own limits miss, lets a user's only job go first, keeps a job within one site, and warns about mail or output that nobody would get.
 import { readScript } from '../../../host/scripts.ts';
 import { anySite } from '../config/node-resources.ts';
-import { fairShareWeight, requestBytesMax, requestsMax, userScriptMibMax } from '../limits.ts';
-import { files, folders } from '../names.ts';
+import { accountingLines } from '../config/slurm-conf.ts';
+import { arraySizeMax, fairShareWeight, requestBytesMax, requestsMax, userMibMax } from '../limits.ts';
+import { files, folders, newcomerPrefix } from '../names.ts';
 import { requestFields } from './job-request.ts';
 
 /**
@@ -18,6 +19,23 @@ export const requestVariable = 'CLUSTEROS_REQUEST';
 export const restoreMark = 'restore\n';
 
 const script = readScript(new URL('./job-submit.lua', import.meta.url));
+
+const each = (fields: string, bytes: number) => fields.split(/\s+/).map(field => [field, bytes] as const);
+
+/**
+ * The longest text in each field. These are SLURM's own limits (_test_job_desc_fields in job_mgr.c), and similar ones for the fields that
+ * it stores without any.
+ */
+export const textBytesMax = Object.fromEntries([
+  ...each(
+    `account acctg_freq alloc_node batch_features clusters comment cpus_per_tres extra features gres licenses mail_user mcs_label mem_per_tres
+    name network partition prefer qos req_context reservation tres_bind tres_freq tres_per_job tres_per_node tres_per_socket tres_per_task wckey`,
+    1024,
+  ),
+  ...each('array_inx container exc_nodes req_nodes std_err std_in std_out work_dir', 4096),
+  ...each('burst_buffer', 8192),
+  ...each('dependency', 131_072),
+]);
 
 const config = {
   requests: folders.requests,
@@ -36,14 +54,32 @@ const config = {
   request_bytes_max: requestBytesMax,
   restore_mark: restoreMark,
   fair_share_weight: fairShareWeight,
-  script_mib_max: userScriptMibMax,
+  user_mib_max: userMibMax,
+  text_bytes_max: textBytesMax,
+  // A command line of 1 MiB, which is SLURM's limit, holds no more file names.
+  arguments_max: 100_000,
+  array_size_max: arraySizeMax,
+  // sbatch sets about thirty.
+  restored_variables_max: 128,
+  // The agent adds no users to a slurmdbd of the lab.
+  own_accounting: accountingLines('127.0.0.1'),
+  lab_associations: files.labAssociations,
+  newcomer_prefix: `${folders.mail}/${newcomerPrefix}`,
+  // EAGAIN, after which sbatch, srun and salloc try again for two minutes.
+  try_again: 11,
 };
+
+/** For these texts and numbers, Lua has the syntax of JSON. */
+function luaOf(value: string | number | object): string {
+  if (typeof value !== 'object') return JSON.stringify(value);
+  const items = Array.isArray(value)
+    ? value.map(luaOf)
+    : Object.entries(value).map(([name, item]) => `${name} = ${luaOf(item)}`);
+  return `{ ${items.join(', ')} }`;
+}
 
 /** The text of job_submit.lua. */
 export function jobSubmitText(): string {
-  // For these values, JSON and Lua differ only in the brackets of a list.
-  const lines = Object.entries(config).map(
-    ([name, value]) => `  ${name} = ${JSON.stringify(value).replace(/^\[(.*)\]$/, '{ $1 }')},\n`,
-  );
+  const lines = Object.entries(config).map(([name, value]) => `  ${name} = ${luaOf(value)},\n`);
   return `-- Written by ClusterOS; changes here do not last.\nlocal config = {\n${lines.join('')}}\n${script}`;
 }

@@ -146,6 +146,10 @@ async function startWorker(host: Host, view: ClusterView, offer: Offer): Promise
   ];
   const conf = shape.length === 0 ? [] : ['--conf', shape.join(' ')];
   if (confines(view)) await resetFailedScope(host);
+  const command = ['slurmd', '-D', '-Z', '-N', name, ...conf] as const;
+  // An agent that runs from a checkout has no such library.
+  const isGuarded = (await host.versionOf(files.reserveGuard)) !== '';
+  const guarded = ['env', `LD_PRELOAD=${files.reserveGuard}`, ...command] as const;
   // Only a slurmd that confines jobs moves them out of its own control group.
-  await startDaemon(host, slurmd, ['slurmd', '-D', '-Z', '-N', name, ...conf], confines(view));
+  await startDaemon(host, slurmd, isGuarded ? guarded : command, confines(view));
 }
