@@ -112,6 +112,7 @@ export const runBy = {
   'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl member share set --tag use=course --gpu-shards 4'],
   'faults/people/sharing.test.ts': [
     'Share the cluster fairly',
+    'sacctmgr modify qos normal set MaxSubmitJobsPerUser=NUMBER',
     'Add a workstation or a laptop',
     'Get notifications',
   ],
@@ -130,6 +131,7 @@ export const runBy = {
     "End somebody's access",
     'kubectl get namespaces',
     'kubectl get nodes',
+    'kubectl describe quota',
     'clusterctl backup restore --kubernetes',
   ],
   'faults/k3s/services.test.ts': ['Run a web service'],

@@ -93,6 +93,7 @@ step('a new user has her namespace when "user add" returns, but never one of the
   const inLogin = (line: string) => a.run(['runuser', '-l', 'default', '-c', line]);
   assert.match(await guide.follow('kubectl get namespaces', inLogin), /^cem-k-\d+ .*^vision /ms);
   assert.match(await guide.follow('kubectl get nodes', inLogin), /^node-c +Ready/m);
+  assert.match(await guide.follow('kubectl describe quota', inLogin), /^requests.memory +0 +\d/m);
   assert.match(await new Login(a, 'cem.k').run('kubectl get pods'), /in cem-k-\d+ namespace/);
   assert.match(await new Login(a, 'default').run('kubectl get pods'), /in default-\d+ namespace/);
 });

@@ -198,6 +198,15 @@ test('a job runs under an account that the lab has given its user, and otherwise
   assert.equal(await accountOf(ada), 'clusteros\n');
 });
 
+test('the lab can change how many jobs a user may have', async () => {
+  const command = 'sacctmgr modify qos normal set MaxSubmitJobsPerUser=NUMBER';
+  const confirming = (line: string) => shellOn(people.a, '/root')(`echo y | ${line}`);
+  await guide.follow(command, confirming, { values: { NUMBER: '100' } });
+  await untilOutput(people.a, 'scontrol show assoc_mgr flags=qos', /MaxSubmitJobsPU=100\b/);
+  const { text } = await people.login('ada', people.a, 'sbatch -H --array=1-101 --wrap true');
+  assert.match(text, /QOSMaxSubmitJobPerUserLimit/);
+});
+
 test('a partition can have a number as its name', async () => {
   const settings =
     '{ accounting: { enabled: true }, partitions: [{ name: main, default: true }, { name: 2080 }] }';
