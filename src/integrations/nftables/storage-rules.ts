@@ -37,8 +37,9 @@ export function storageChains(
     `tcp dport ${ports} drop`,
   ];
   const output = [
-    `tcp sport ${ports} meta skuid != 0 drop`,
     // A handshake with SYN cookies has no owner. Neither have DRBD's own, but DRBD sends no data to a listener that has not answered it.
+    `tcp sport ${setOf(replicationPorts)} meta skuid != 0 drop`,
+    // Only the handshake has the listener's owner. The connection belongs to the user whom the thread of nfsd has served last.
     `tcp sport ${nfsPort} meta skuid 0 accept`,
     `tcp sport ${nfsPort} tcp flags & syn == syn drop`,
     `${toStorage} meta skuid != 0 reject with tcp reset`,
