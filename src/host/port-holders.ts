@@ -51,9 +51,19 @@ async function userSockets(host: Host, ports: readonly number[]) {
   const filter = ports.map(port => `sport = :${port}`).join(' or ');
   // Do not ask for the process names, because a user can choose them to look like any other field.
   const { stdout } = await host.run('ss', ['-Hnaet', filter], options);
-  const sockets = [...stdout.matchAll(/^(?:\S+ +){3}\S+:(\d+) [^/\n]* uid:(\d+) ino:(\d+) /gm)]
-    .map(([, port, uid, inode]) => ({ port: Number(port), uid: Number(uid), inode: Number(inode) }))
-    .filter(({ uid, inode }) => uid >= firstUserId && inode > 0);
+  // ss prints no UID for root.
+  const rootListeners = stdout.matchAll(/^LISTEN +(?:\S+ +){2}\S+:(\d+) +\S+ +ino:/gm);
+  const portsOfRoot = new Set([...rootListeners].map(([, port]) => Number(port)));
+  const sockets = [...stdout.matchAll(/^(\S+) +(?:\S+ +){2}\S+:(\d+) [^/\n]* uid:(\d+) ino:(\d+) /gm)]
+    .map(([, state, port, uid, inode]) => ({
+      state,
+      port: Number(port),
+      uid: Number(uid),
+      inode: Number(inode),
+    }))
+    .filter(({ uid, inode }) => uid >= firstUserId && inode > 0)
+    // A connection that nfsd has accepted carries the UID of the user whom that thread has served last.
+    .filter(({ state, port }) => state === 'LISTEN' || !portsOfRoot.has(port));
   if (sockets.length === 0) return [];
   const [[, , slurmUid] = []] = await entriesOf(host, 'passwd', ['slurm']);
   return sockets.filter(({ uid }) => uid !== Number(slurmUid));
