@@ -205,12 +205,14 @@ export class Trials {
       );
     await kubectl('run', pod, '--image=busybox:stable', '--restart=Never', '--command', '--', 'sleep', '120');
     try {
-      const isReady = await kubectl('wait', '--for=condition=Ready', '--timeout=60s', `pod/${pod}`).then(
+      // The report shows the phase, so wait for that. The condition Ready is set separately, and can come first.
+      const running = '--for=jsonpath={.status.phase}=Running';
+      const hasRun = await kubectl('wait', running, '--timeout=60s', `pod/${pod}`).then(
         () => true,
         () => false,
       );
       const fields = '{.status.phase} {.spec.nodeName} {.status.containerStatuses[*].state.waiting.reason}';
-      return [isReady ? 'passed' : 'FAILED', await kubectl('get', 'pod', pod, `--output=jsonpath=${fields}`)];
+      return [hasRun ? 'passed' : 'FAILED', await kubectl('get', 'pod', pod, `--output=jsonpath=${fields}`)];
     } finally {
       await kubectl('delete', 'pod', pod, '--wait=false', '--grace-period=1');
     }
