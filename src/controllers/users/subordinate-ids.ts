@@ -27,7 +27,10 @@ export async function keepGrants(host: Host, settings: UserSettings, users: read
   const reserved = peopleIn(settings).map(([, id]) => id);
   for (const path of subordinateFiles) {
     const present = await textOf(host, path);
-    if (present !== undefined) await keepFiles(host, { [path]: withGrants(present, wanted, reserved) });
+    if (present === undefined) continue;
+    const text = withGrants(present, wanted, reserved);
+    // The backup has the name that usermod gives it (subuid(5), FILES).
+    if (text !== present) await keepFiles(host, { [`${path}-`]: present, [path]: text });
   }
 }
 

@@ -1,6 +1,8 @@
 // Tests which subordinate IDs a user gets, and which local ranges are a danger. Journey 6 tries them on a cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { keepGrants } from '../../../src/controllers/users/subordinate-ids.ts';
+import { textOf } from '../../../src/host/file-text.ts';
 import { localGrants } from '../../../src/host/subordinate-ids.ts';
 import { isSystemId } from '../../../src/model/limits.ts';
 import {
@@ -41,6 +43,17 @@ test("the machine's own lines stay, an adopted account keeps its range, and leav
   assert.equal(text, `${own}vic:2046820352:65536\nclusteros-reserved:261098:1\n`);
   assert.equal(withGrants(text, users, owners), text);
   assert.equal(withGrants(text, [], []), own);
+});
+
+test('the former file is kept, and a machine without the file gets none', async () => {
+  const [host, own] = [new MemoryHost(), 'admin:100000:65536\n'];
+  host.put('/etc/subuid', own);
+  const settings = after(undefined, { name: 'ada' });
+  await keepGrants(host, settings, settings.users);
+  await keepGrants(host, settings, settings.users);
+  assert.match((await textOf(host, '/etc/subuid')) ?? '', /^ada:/m);
+  assert.equal(await textOf(host, '/etc/subuid-'), own);
+  assert.equal(await textOf(host, '/etc/subgid'), undefined);
 });
 
 test("a person's local range must contain neither somebody else nor the cluster's containers", async () => {
