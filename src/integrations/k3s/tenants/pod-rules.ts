@@ -10,6 +10,11 @@ import {
   podVariables,
 } from './pod-terms.ts';
 
+const volumeTypeRule = {
+  [`use only volumes of the types ${plainVolumes.join(', ')}`]:
+    'variables.isSudo || variables.hasPlainVolumes',
+};
+
 /** Root in a pod is never the machine's root. pod-defaults.ts fills all this in, so these rules only keep a fault there from being a hole. */
 function identityRules(): readonly Manifest[] {
   const context = 'object.spec.securityContext';
@@ -31,6 +36,8 @@ function identityRules(): readonly Manifest[] {
   };
   const rules = {
     'the owner of this namespace was removed': `!(${stateIs('closed')})`,
+    // Such a pod also breaks the last rule. The API server reports the first broken rule of any one policy, so both policies have this one.
+    ...volumeTypeRule,
     // The controller tries again. Until then, nobody knows whether the pod can have a user namespace.
     'one of its volume claims does not exist: create it': `!${isController} || variables.claims.all(v, ${mountersOfVolume}.hasValue())`,
     'this pod runs with your IDs, so it cannot mount a local volume that a pod in a user namespace has had: use another claim': `variables.isSudo ||
@@ -65,8 +72,7 @@ function specRules(): readonly Manifest[] {
     isOfDaemonSet: `request.userInfo.username == 'system:serviceaccount:kube-system:daemon-set-controller'`,
   };
   const rules = {
-    [`use only volumes of the types ${plainVolumes.join(', ')}`]:
-      'variables.isSudo || variables.hasPlainVolumes',
+    ...volumeTypeRule,
     'root would open or create the subPath: mount the whole home or project': `variables.isSudo || ${everyContainer(
       `c.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) || !variables.folders.exists(v, v.name == m.name))`,
     )}`,
