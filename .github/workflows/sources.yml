@@ -1,4 +1,4 @@
-# Fails when Debian has a newer source of SLURM or PMIx than the published release, for example after a security fix.
+# Fails when a part that we ship (src/model/shipped.ts) has a newer version, is near its end of support, or when a library has an advisory.
 name: sources
 on:
   schedule:
@@ -6,19 +6,15 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
-  pages: read
 jobs:
-  slurm:
-    if: github.event.repository.has_pages
+  parts:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     container: debian:13
     steps:
-      - run: apt-get update && apt-get install --yes ca-certificates curl git make
+      - run: apt-get update && apt-get install --yes ca-certificates curl git make npm
       - uses: actions/checkout@v4
       - run: git config --global safe.directory "$PWD" && make node_modules/.installed
-      - id: pages
-        uses: actions/configure-pages@v5
-      - run: node_modules/.bin/node deploy/slurm/check.ts
-        env:
-          URL: ${{ steps.pages.outputs.base_url }}
+      - run: node_modules/.bin/node deploy/release/check-sources.ts
+      - if: ${{ !cancelled() }}
+        run: npm audit --omit=dev

@@ -11,6 +11,8 @@ const suitesWithRepart: ReadonlySet<string> = new Set(['bookworm', 'jammy', 'nob
 const researchTools = ['acl', 'git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux'];
 /** A release adds Apptainer itself. */
 const forApptainer = ['fuse-overlayfs', 'fuse3', 'squashfs-tools', 'squashfuse'];
+/** A release puts clusteros-slurm in place of Debian's, whose packages bring its other libraries. */
+const forOwnSlurm = ['liblua5.4-0'];
 
 export function imagePackages({
   hasFirmware,
@@ -56,6 +58,7 @@ export function imagePackages({
     'libatomic1',
     'btrfs-progs',
     'slurm-wlm',
+    ...forOwnSlurm,
     'munge',
     'logrotate',
     // Accounting, shared home folders, containers and MPI.

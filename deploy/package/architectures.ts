@@ -38,7 +38,7 @@ export const architectures: Readonly<Record<ArchitectureName, Architecture>> = {
   amd64: {
     node: 'x64',
     nodeIntegrity:
-      'sha512-OmAztarr1gK4PD+sNyoku4N5Q40d8eqMuLjNa/zRvxF33aCsVKVIQLs4V5HYPWSWWlMiTdkmbZE/6Phigma0hw==',
+      'sha512-82fwYN3CqtVzekJVN9X42nvUc15qwR7kfgT0+njmxH/edUbwyqicOE+8pZ0CMxFqb1lZRi6kUjpoN7JQ5fkmLQ==',
     binutils: { prefix: 'x86_64-linux-gnu-', package: 'binutils-x86-64-linux-gnu' },
     addon: 'linux-x64/classic-level.node',
     efiName: 'x64',
@@ -54,7 +54,7 @@ export const architectures: Readonly<Record<ArchitectureName, Architecture>> = {
   arm64: {
     node: 'arm64',
     nodeIntegrity:
-      'sha512-idArV/cmqW9M9ODyGlbOIiyxFourDh1mJB0SdKCdMbSZjjef9CLEN3o1/eE4yf+B0+5BD+F74MpTTHiB3XXTBQ==',
+      'sha512-NK7EaNKQmgpHGI3bk48eZsXdgLUlg5Bj3kFw0xZqdDcNnZqlIZzcmUeR9NmMTIanFSIpVzrcTi9zOzfdFoyxFQ==',
     binutils: { prefix: 'aarch64-linux-gnu-', package: 'binutils-aarch64-linux-gnu' },
     addon: 'linux-arm64/classic-level.armv8.node',
     efiName: 'aa64',

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type ContentOptions, maintainer, presetText, unitsOf } from './clusteros.ts';
 import type { Entry, Package } from './deb.ts';
 import { debianChangelog } from './pages.ts';
+import { ownSecurityLevel } from './security-fields.ts';
 
 export function clusterosMachine(options: ContentOptions): Package {
   const { root, version } = options;
@@ -25,8 +26,9 @@ export function clusterosMachine(options: ContentOptions): Package {
       Section: 'admin',
       Priority: 'optional',
       Depends: `clusteros (>= ${version}), iw, netplan.io, openssh-server, systemd-resolved, chrony | time-daemon, wireless-regdb, wpasupplicant`,
-      Recommends: 'munge, slurm-wlm',
+      Recommends: 'munge, clusteros-slurm | slurm-wlm',
       Suggests: 'tailscale',
+      ...ownSecurityLevel(root),
     },
     summary: 'dedicated ClusterOS machine: network, time and services at boot',
     description: [

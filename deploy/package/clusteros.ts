@@ -5,9 +5,11 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { protoFilesIn } from '../../src/api/proto-files.ts';
 import { jobProgram } from '../../src/model/containers.ts';
+import { shipped } from '../../src/model/shipped.ts';
 import type { Entry, Package } from './deb.ts';
 import { debianChangelog, manualPage, type Page } from './pages.ts';
 import { addonName } from './program/native-addon.ts';
+import { ownSecurityLevel, supportFields } from './security-fields.ts';
 import type { PackageSettings } from './settings.ts';
 import { fuseStandIns, resolver } from './spank.ts';
 import { run } from './tools.ts';
@@ -76,6 +78,8 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
         'munge, clusteros-slurm | slurm-wlm, acl, libpam-systemd, libpmix-dev, logrotate, mtools, rsync, chrony | time-daemon',
       Suggests:
         'clusteros-apptainer | apptainer, clusteros-machine, conntrack, drbd-utils, iw, mariadb-server-core, netplan.io, nfs-kernel-server, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant, xfsprogs',
+      ...supportFields(shipped.node),
+      ...ownSecurityLevel(root),
     },
     summary: 'SLURM and Kubernetes cluster for the machines of a tailnet',
     description: [

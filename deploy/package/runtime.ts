@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { shipped } from '../../src/model/shipped.ts';
 import { type ArchitectureName, architectures } from './architectures.ts';
 import { BuildError, run } from './tools.ts';
 
@@ -17,6 +18,10 @@ export function runtimeFor(architecture: ArchitectureName, root: string, work: s
   const { node, nodeIntegrity, binutils } = architectures[architecture];
   const name = `node-linux-${node}`;
   const { version } = JSON.parse(readFileSync(join(root, 'node_modules/node/package.json'), 'utf8'));
+  if (version !== shipped.node.version)
+    throw new BuildError(
+      `node_modules has Node.js ${version}, but ClusterOS ships ${shipped.node.version}\nhint: give package.json and src/model/shipped.ts the same version`,
+    );
   const installed = join(root, 'node_modules/node/node_modules', name);
   const home = join(work, `${name}-${version}`);
   const source = existsSync(join(installed, 'bin/node')) ? installed : join(home, 'package');

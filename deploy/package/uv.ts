@@ -1,13 +1,14 @@
 // Packages uv, which Debian does not have, from the wheel that its makers publish (docs/decisions/0018-sharing-a-cluster.md).
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { shipped } from '../../src/model/shipped.ts';
 import type { ArchitectureName } from './architectures.ts';
 import { maintainer } from './clusteros.ts';
 import type { Package } from './deb.ts';
 import { sumOf } from './sums.ts';
 import { BuildError, requirePrograms, run } from './tools.ts';
 
-const version = '0.13.15';
+const { version } = shipped.uv;
 const wheels = {
   amd64: {
     folder: '3c/02/3b4eb5ec9e7fa1dc7d195a09e46dbc828ba671f728d7fe257ae6ec77c7b5',
@@ -48,7 +49,7 @@ export async function uvPackage(architecture: ArchitectureName, kept: string): P
     .sort()
     .map(file => readFileSync(file, 'utf8'));
   return {
-    name: 'clusteros-uv',
+    name: shipped.uv.package,
     version,
     architecture,
     fields: {

@@ -1,13 +1,17 @@
 // Wraps upstream's Apptainer, which Debian and Ubuntu do not have (docs/decisions/0024-containers.md).
 import { globSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { shipped } from '../../src/model/shipped.ts';
 import { maintainer } from '../package/clusteros.ts';
 import type { Entry, Package } from '../package/deb.ts';
+import { sumOf } from '../package/sums.ts';
 import { BuildError, run } from '../package/tools.ts';
 import { curl } from './downloads.ts';
 
-export const apptainerVersion = '1.5.3';
-export const apptainerReleaseUrl = `https://github.com/apptainer/apptainer/releases/download/v${apptainerVersion}`;
+export const apptainerVersion = shipped.apptainer.version;
+/** Of upstream's package for {@link apptainerArchitecture}. Upstream publishes no list of checksums; its release page shows this one. */
+export const apptainerSha256 = '281cf9bd68f16b6f7c34a3a94d77668bc327b9c09db0412ce7890162734a97f7';
+export const apptainerReleaseUrl = `https://github.com/${shipped.apptainer.source.name}/releases/download/v${apptainerVersion}`;
 /** Upstream publishes no package for arm64. */
 export const apptainerArchitecture = 'amd64';
 
@@ -23,11 +27,13 @@ const fileOf = (name: string) => readFileSync(new URL(`../package/files/${name}`
  * @param url the folder of an Apptainer release
  * @throws BuildError
  */
-export function apptainerPackage(url: string, work: string): Package {
+export async function apptainerPackage(url: string, sha256: string, work: string): Promise<Package> {
   const cwd = join(work, 'apptainer');
   const address = `${url}/apptainer_${apptainerVersion}_${apptainerArchitecture}.deb`;
   mkdirSync(cwd, { recursive: true });
   curl(address, '--output', join(cwd, 'upstream.deb'));
+  if ((await sumOf(join(cwd, 'upstream.deb'))) !== sha256)
+    throw new BuildError(`${address} does not match its pinned checksum`);
   run('dpkg-deb', ['--extract', 'upstream.deb', '.'], { cwd });
   const needed = run('readelf', ['--dynamic', ...programs.map(path => join(cwd, path))]);
   for (const [, library = ''] of needed.matchAll(/\(NEEDED\).*\[(.*)\]/g))
@@ -48,7 +54,7 @@ export function apptainerPackage(url: string, work: string): Package {
     },
   ];
   return {
-    name: 'clusteros-apptainer',
+    name: shipped.apptainer.package,
     version: apptainerVersion,
     architecture: apptainerArchitecture,
     fields: {

@@ -14,6 +14,7 @@ import {
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installLine, needsChecksum } from '../../src/model/install-line.ts';
+import { byVersion, shipped } from '../../src/model/shipped.ts';
 import { distributions } from '../image/distributions.ts';
 import { imageNameOf } from '../image/layout.ts';
 import { programTimeoutMs } from '../image/limits.ts';
@@ -27,10 +28,15 @@ import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn
 import { uvPackage } from '../package/uv.ts';
 import { publishedSources, slurmPackage } from '../slurm/package.ts';
 import { downloadSources } from '../slurm/sources.ts';
-import { apptainerArchitecture, apptainerPackage, apptainerReleaseUrl } from './apptainer.ts';
+import {
+  apptainerArchitecture,
+  apptainerPackage,
+  apptainerReleaseUrl,
+  apptainerSha256,
+} from './apptainer.ts';
 import { resticPackage } from './debian.ts';
 import { downloadK3s, downloadTailscale } from './downloads.ts';
-import { k3sPackage, k3sReleaseUrl, ownKeyring, tailscaleKeyring } from './packages.ts';
+import { k3sPackage, k3sReleasesUrl, ownKeyring, tailscaleKeyring } from './packages.ts';
 import { indexRepository } from './repository.ts';
 import { Signer } from './signer.ts';
 
@@ -59,8 +65,15 @@ function releaseSettings(environment: Environment) {
     ...packageSettings(root, { RELEASE: '1', OUT: 'dist/release', ...environment }),
     url: address('URL', ''),
     imageUrl: address('IMAGE_URL', environment.URL ?? ''),
-    k3sUrl: address('K3S_URL', k3sReleaseUrl),
+    k3sUrl: address('K3S_URL', k3sReleasesUrl),
     apptainerUrl: address('APPTAINER_URL', apptainerReleaseUrl),
+    apptainerSha256: setting(
+      environment,
+      'APPTAINER_SHA256',
+      apptainerSha256,
+      /^[0-9a-f]{64}$/,
+      'a SHA-256 checksum',
+    ),
     tailscaleUrl: address('TAILSCALE_URL', 'https://pkgs.tailscale.com/stable'),
     signingKey: resolve(
       root,
@@ -83,7 +96,6 @@ function releaseSettings(environment: Environment) {
 type Settings = ReturnType<typeof releaseSettings>;
 
 const partsOf = (deb: string) => basename(deb).split('_');
-const byVersion = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
 
 /** Returns the packages and sources of the earlier releases, as paths in the output folder. They come from the web server, so never sign them unchecked. */
 async function earlierPackages({ out, version }: Settings, signer: Signer): Promise<readonly string[]> {
@@ -103,10 +115,21 @@ async function earlierPackages({ out, version }: Settings, signer: Signer): Prom
   return debs.map(([name]) => name);
 }
 
+/** k3s is large, and a cluster needs only the newest patch of each minor release. */
+function versionsToKeep(name: string, versions: readonly string[]): readonly string[] {
+  const branchOf = (version: string) =>
+    name === shipped.k3s[0].package ? version.split('.', 2).join('.') : version;
+  const newestOfBranch = new Map(versions.toSorted(byVersion).map(version => [branchOf(version), version]));
+  return [...newestOfBranch.values()].slice(-versionsKept);
+}
+
 function removeOldVersions(folder: string): void {
   const pool = join(folder, 'apt/pool');
-  for (const debs of Map.groupBy(readdirSync(pool), deb => partsOf(deb)[0]).values()) {
-    const kept = [...new Set(debs.map(deb => partsOf(deb)[1] ?? ''))].sort(byVersion).slice(-versionsKept);
+  for (const [name, debs] of Map.groupBy(readdirSync(pool), deb => partsOf(deb)[0] ?? '')) {
+    const kept = versionsToKeep(
+      name,
+      debs.map(deb => partsOf(deb)[1] ?? ''),
+    );
     for (const deb of debs) if (!kept.includes(partsOf(deb)[1] ?? '')) rmSync(join(pool, deb));
   }
   for (const source of globSync(join(folder, 'source/*')))
@@ -160,6 +183,20 @@ function writeInstaller(settings: Settings, signer: Signer, folder: string): Pro
   return sumOf(file);
 }
 
+/** @throws BuildError */
+async function k3sPackages(
+  url: string,
+  architecture: ArchitectureName,
+  work: string,
+): Promise<readonly Package[]> {
+  const packages: Package[] = [];
+  for (const release of shipped.k3s)
+    packages.push(
+      k3sPackage(await downloadK3s(url, release.version, architecture, work), architecture, release),
+    );
+  return packages;
+}
+
 async function buildRelease(settings: Settings, signer: Signer, folder: string, work: string): Promise<void> {
   const { version, url, tailscaleUrl } = settings;
   const earlier = await earlierPackages(settings, signer);
@@ -181,12 +218,13 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
   };
   const apptainer =
     hasApptainer &&
-    (await Promise.try(apptainerPackage, settings.apptainerUrl, work).then(make, unlessServed('Apptainer')));
+    (await apptainerPackage(settings.apptainerUrl, settings.apptainerSha256, work).then(
+      make,
+      unlessServed('Apptainer'),
+    ));
   for (const architecture of settings.targets) {
-    await downloadK3s(settings.k3sUrl, architecture, work).then(
-      program => make(k3sPackage(program, architecture)),
-      unlessServed('k3s'),
-    );
+    const k3s = await k3sPackages(settings.k3sUrl, architecture, work).catch(unlessServed('k3s'));
+    for (const each of k3s ?? []) await make(each);
     await make(await uvPackage(architecture, join(root, 'build/uv')));
     await make(resticPackage(architecture, work));
     if (sources) await make(await slurmPackage(sources, architecture, settings.slurmCache));
@@ -199,9 +237,10 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
     const second = await make(
       tailscaleKeyring({ version, url: `${tailscaleUrl}/debian`, keys: tailscale.keys }, suite),
     );
+    const slurm = sources && (await make(await slurmPackage(sources, 'amd64', settings.slurmCache)));
     buildImage(settings, folder, work, {
       TAILSCALE: tailscale.deb,
-      EXTRA_DEBS: `${keyring},${second},${apptainer}`,
+      EXTRA_DEBS: [keyring, second, apptainer, slurm].filter(Boolean).join(),
     });
   }
   // A released file never changes, even if k3s has the same version again.

@@ -10,14 +10,16 @@ import { BuildError, run } from '../package/tools.ts';
 export const curl = (url: string, ...args: readonly string[]) =>
   run('curl', [url, '--fail', '--silent', '--show-error', '--location', '--connect-timeout', '20', ...args]);
 
-/** Returns the path of the k3s program. @param url the folder of a k3s release @throws BuildError */
+/** Returns the path of the k3s program. @param releasesUrl has a folder for each release of k3s @throws BuildError */
 export async function downloadK3s(
-  url: string,
+  releasesUrl: string,
+  version: string,
   architecture: ArchitectureName,
   work: string,
 ): Promise<string> {
   const name = architecture === 'amd64' ? 'k3s' : `k3s-${architecture}`;
-  const program = join(work, name);
+  const url = `${releasesUrl}/v${encodeURIComponent(version)}`;
+  const program = join(work, `${name}-${version}`);
   curl(`${url}/${name}`, '--output', program);
   if (
     !curl(`${url}/sha256sum-${architecture}.txt`)

@@ -1,25 +1,33 @@
 // The packages that only a release has: k3s, and the apt sources with their keys.
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { sourceText } from '../../src/integrations/apt/release.ts';
 import { releaseFiles } from '../../src/model/install-line.ts';
+import { controlFields, type ShippedPart, shipped } from '../../src/model/shipped.ts';
 import { maintainer } from '../package/clusteros.ts';
 import type { Package } from '../package/deb.ts';
+import { supportFields } from '../package/security-fields.ts';
+import { debianKeys, debianSources } from './debian.ts';
 
-/** The minor release that the tests run, with the patches that keep a user's image from reading the machine's files. */
-export const k3sVersion = 'v1.35.8+k3s1';
-export const k3sReleaseUrl = `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(k3sVersion)}`;
+/** Has a folder for each release. */
+export const k3sReleasesUrl = `https://github.com/${shipped.k3s[0].source.name}/releases/download`;
 
 const fields = { Maintainer: maintainer, Section: 'admin', Priority: 'optional' };
 
-export function k3sPackage(program: string, architecture: string, version = k3sVersion): Package {
+export function k3sPackage(
+  program: string,
+  architecture: string,
+  release: Pick<ShippedPart, 'version' | 'supportEnds'>,
+): Package {
+  const { version } = release;
   const script = (name: string) =>
     readFileSync(new URL(`../package/files/clusteros-k3s.${name}`, import.meta.url), 'utf8');
-  const copyright = `k3s ${version}, unchanged, from https://github.com/k3s-io/k3s\nLicense: Apache-2.0 (/usr/share/common-licenses/Apache-2.0)\n`;
+  const copyright = `k3s v${version}, unchanged, from https://github.com/k3s-io/k3s\nLicense: Apache-2.0 (/usr/share/common-licenses/Apache-2.0)\n`;
   return {
     name: 'clusteros-k3s',
-    version: version.slice(1),
+    version,
     architecture,
-    fields: { ...fields, Depends: 'iptables' },
+    fields: { ...fields, Depends: 'iptables', ...supportFields(release) },
     summary: 'k3s, the Kubernetes distribution, for ClusterOS',
     description: ['Contains only the program. The ClusterOS agent configures and starts it.'],
     entries: [
@@ -42,7 +50,11 @@ function keyringPackage(name: string, { version, url, keys }: Source, file: stri
     name,
     version,
     architecture: 'all',
-    fields,
+    // A new key must reach a lab that installs only security updates.
+    fields: {
+      ...fields,
+      [controlFields.securityLevel]: createHash('sha256').update(keys).digest('hex').slice(0, 12),
+    },
     summary: 'apt source and its signing keys',
     description: [`Lets apt install packages from ${url}.`],
     entries: [
@@ -60,7 +72,16 @@ function keyringPackage(name: string, { version, url, keys }: Source, file: stri
 /** @param scriptSum the checksum of install.sh, for invitations while the release's server is off */
 export function ownKeyring(source: Source, scriptSum: string): Package {
   const deb = keyringPackage('clusteros-archive-keyring', source, releaseFiles.source, 'stable');
-  return { ...deb, entries: [...deb.entries, { path: releaseFiles.scriptSum, text: `${scriptSum}\n` }] };
+  const comment =
+    '# With these lists, ClusterOS notices when Debian has fixed our SLURM or restic. It installs nothing from them.';
+  const sources = [comment, ...debianSources('deb-src', releaseFiles.debianKeys), ''].join('\n');
+  const entries = [
+    ...deb.entries,
+    { path: releaseFiles.scriptSum, text: `${scriptSum}\n` },
+    { path: releaseFiles.debianKeys, copy: debianKeys },
+    { path: releaseFiles.debianSources, text: sources, isSetting: true },
+  ];
+  return { ...deb, entries };
 }
 
 /** For the image, which is built without access to the network. */

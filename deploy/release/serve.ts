@@ -19,13 +19,15 @@ import { fileURLToPath } from 'node:url';
 import { realHost } from '../../src/host/host.ts';
 import { hasUfw } from '../../src/integrations/ufw/ufw.ts';
 import { installLine } from '../../src/model/install-line.ts';
+import { shipped } from '../../src/model/shipped.ts';
 import { addressTowards } from '../../src/setup/contact.ts';
 import { ownArchitecture } from '../package/architectures.ts';
 import { type Environment, setting } from '../package/settings.ts';
 import { sumOf } from '../package/sums.ts';
 import { BuildError, endWithBuildError, requirePrograms, warn } from '../package/tools.ts';
 import { apptainerArchitecture, apptainerReleaseUrl } from './apptainer.ts';
-import { k3sReleaseUrl } from './packages.ts';
+import { debianInputs } from './debian.ts';
+import { k3sReleasesUrl } from './packages.ts';
 import { createKey } from './signer.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -51,7 +53,7 @@ async function serveSettings(environment: Environment) {
 }
 type Settings = Awaited<ReturnType<typeof serveSettings>>;
 
-/** Changes with everything that goes into the release, except Debian's packages. */
+/** Changes with everything that goes into the release, except Debian's packages (`askDebian`). */
 function fingerprintOf({ url, key }: Settings): string {
   const hash = createHash('sha256')
     .update(`${url} ${process.env.SLURM ?? ''}`)
@@ -65,26 +67,47 @@ function fingerprintOf({ url, key }: Settings): string {
   return hash.digest('hex');
 }
 
-/** The packages from GitHub that the release lacks. */
+/** The packages from GitHub that the release lacks, or has only in another version. */
 function missingIn(out: string) {
   const { K3S_URL, APPTAINER_URL } = process.env;
-  const k3s = { name: 'k3s', url: K3S_URL || k3sReleaseUrl, loss: '"clusterctl k3s enable" does not work' };
+  const k3s = {
+    ...shipped.k3s[0],
+    url: K3S_URL || k3sReleasesUrl,
+    loss: '"clusterctl k3s enable" does not work',
+  };
   const apptainer = {
-    name: 'apptainer',
+    ...shipped.apptainer,
     url: APPTAINER_URL || apptainerReleaseUrl,
     loss: 'jobs cannot use containers',
   };
-  return [k3s, ...(ownArchitecture === apptainerArchitecture ? [apptainer] : [])].filter(
-    ({ name }) => globSync(`apt/pool/clusteros-${name}_*`, { cwd: out }).length === 0,
-  );
+  const has = (start: string) => globSync(`apt/pool/${start}_*`, { cwd: out }).length > 0;
+  return [k3s, ...(ownArchitecture === apptainerArchitecture ? [apptainer] : [])]
+    .filter(part => !has(`${part.package}_${part.version}`))
+    .map(part => (has(part.package) ? { ...part, loss: 'the release has an older version' } : part));
 }
 
 const answers = (url: string) => spawnSync('curl', ['--head', '--max-time', '3', url]).status === 0;
 
-function isCurrent(settings: Settings): boolean {
+/** The versions that a build would take from Debian; undefined if its servers cannot be asked. */
+function askDebian(): string | undefined {
+  console.log('Asking Debian for fixes of SLURM, PMIx and restic.');
+  try {
+    return debianInputs(join(root, 'build/debian-lists'));
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    warn('Cannot ask Debian, so the release may lack security fixes:', error.message);
+    return undefined;
+  }
+}
+
+function isCurrent(settings: Settings, debian: string | undefined): boolean {
   const stamp = join(settings.out, stampName);
-  if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== fingerprintOf(settings)) return false;
-  return !missingIn(settings.out).some(({ url }) => answers(url));
+  const [fingerprint, formerDebian] = existsSync(stamp) ? readFileSync(stamp, 'utf8').split('\n') : [];
+  if (fingerprint !== fingerprintOf(settings)) return false;
+  if (debian === undefined || debian === formerDebian)
+    return !missingIn(settings.out).some(({ url }) => answers(url));
+  console.log(`Debian now has ${debian}. The release has ${formerDebian}.`);
+  return false;
 }
 
 /** Each build has a higher version than the one before it, and a lower one than the release that it leads to. */
@@ -94,7 +117,7 @@ function nextVersion(): string {
 }
 
 /** Runs `make release` in a process of its own, which leaves this one free to show that it is still working. @throws BuildError */
-async function build(settings: Settings): Promise<void> {
+async function build(settings: Settings, debian = 'unknown versions'): Promise<void> {
   const { url, out, key } = settings;
   const fingerprint = fingerprintOf(settings);
   console.log('Building a release. The first time, this compiles SLURM, which takes about ten minutes.');
@@ -119,7 +142,7 @@ async function build(settings: Settings): Promise<void> {
   const [code] = await once(child, 'close').finally(() => clearInterval(timer));
   if (code !== 0)
     throw new BuildError('the build failed\nhint: fix the problem above, and run "make serve" again');
-  writeFileSync(join(out, stampName), fingerprint);
+  writeFileSync(join(out, stampName), `${fingerprint}\n${debian}`);
 }
 
 /** Answers only with files that the release contains, so no path in a request reaches the disk. */
@@ -151,7 +174,8 @@ await endWithBuildError(async () => {
   });
   if (!existsSync(key))
     console.log(`Created the signing key ${createKey(key)}. Keep it: the machines trust only this key.`);
-  if (!isCurrent(settings)) await build(settings);
+  const debian = askDebian();
+  if (!isCurrent(settings, debian)) await build(settings, debian);
   for (const { name, url: from, loss } of missingIn(out))
     warn(`Cannot download ${name} from ${from},`, `so ${loss}. The next "make serve" tries again.`);
   if (await hasUfw(realHost()))

@@ -5,6 +5,9 @@ export const releaseFiles = {
   source: '/etc/apt/sources.list.d/clusteros.sources',
   keyring: '/usr/share/keyrings/clusteros-archive-keyring.gpg',
   scriptSum: '/usr/share/clusteros-archive-keyring/install.sha256',
+  /** The lines of sources.list(5) for the sources from which the release was built, and their keys. */
+  debianSources: '/etc/apt/clusteros-debian.list',
+  debianKeys: '/usr/share/clusteros-archive-keyring/debian-keys.asc',
 };
 
 export interface InstallScript {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createKey } from '../../../deploy/release/signer.ts';
+import { shipped } from '../../../src/model/shipped.ts';
 import { must } from '../../harness/command.ts';
 import { missingForBuild } from '../../harness/package/requirements.ts';
 import { missingForFleet, Site } from '../../harness/release/site.ts';
@@ -64,9 +65,10 @@ testUnless(missingForFleet() ?? missingForBuild('arm64'))(
         .filter(name => !name.endsWith('_all.deb'))
         .map(name => name.replace(/restic_.*_/, 'restic_')),
       [
-        '-apptainer_1.5.3_amd64',
-        '-k3s_1.35.8+k3s1_amd64',
-        '-k3s_1.35.8+k3s1_arm64',
+        `-apptainer_${shipped.apptainer.version}_amd64`,
+        ...shipped.k3s
+          .toReversed()
+          .flatMap(({ version }) => [`-k3s_${version}_amd64`, `-k3s_${version}_arm64`]),
         '-restic_amd64',
         '-restic_arm64',
         '-uv_0.13.15_amd64',

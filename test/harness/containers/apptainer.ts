@@ -37,8 +37,8 @@ mkdir -p root/usr root/etc; unzip -p conda.zip 'pkg-*' | tar --zstd -x -C root/u
   return home;
 }
 
-/** Puts a package with upstream's name and layout in `out`. @param isReal if false, its programs do nothing */
-export function publishApptainer(out: string, isReal: boolean): void {
+/** Puts a package with upstream's name and layout in `out`, and returns its path. @param isReal if false, its programs do nothing */
+export function publishApptainer(out: string, isReal: boolean): string {
   using work = mkdtempDisposableSync(join(out, 'apptainer-'));
   const root = join(work.path, 'root');
   for (const path of ['usr/bin/apptainer', 'usr/libexec/apptainer/bin/starter'])
@@ -47,7 +47,7 @@ export function publishApptainer(out: string, isReal: boolean): void {
   const entries: Entry[] = pathsIn(root)
     .filter(file => statSync(file).isFile())
     .map(copy => ({ path: copy.slice(root.length), copy }));
-  makeDeb(
+  return makeDeb(
     {
       name: 'apptainer',
       version: apptainerVersion,

@@ -43,7 +43,10 @@ export function compiledK3sLauncher(hosts: readonly Host[], version = k3sVersion
 export function publishK3s(site: Site, hosts: readonly Host[], version = k3sVersion): void {
   const text = compiledK3sLauncher(hosts, version);
   site.publish('debian', [
-    { ...k3sPackage('', 'all', version), entries: [{ path: '/usr/bin/k3s', text, mode: 0o755 }] },
+    {
+      ...k3sPackage('', 'all', { version: version.slice(1) }),
+      entries: [{ path: '/usr/bin/k3s', text, mode: 0o755 }],
+    },
   ]);
 }
 
@@ -60,7 +63,10 @@ export async function publishRealK3s(
   allowLargeGuestProcesses();
   const release = await buildRelease(console.error);
   // An official release has ipset built in, for the network policies.
-  const deb = { ...k3sPackage(release.program, 'all', k3sVersion), fields: { Depends: 'iptables, ipset' } };
+  const deb = {
+    ...k3sPackage(release.program, 'all', { version: k3sVersion.slice(1) }),
+    fields: { Depends: 'iptables, ipset' },
+  };
   site.publish('real', [deb, ...debianPackages(labTree(), ['ipset'])]);
   const archives = [release.images, ...images.map(imageArchive)];
   for (const each of archives) symlinkSync(each, join(site.folder, basename(each)));

@@ -39,8 +39,8 @@ export const newReportState: readonly Edit[] = [
   ],
 ];
 
-/** Writes a checkout of the later version to `folder`. */
-export function writeNextVersion(folder: string, more: readonly Edit[] = []): void {
+/** Copies what a build needs to `folder`. */
+export function copyCheckout(folder: string): void {
   for (const name of [
     'bin',
     'src',
@@ -54,6 +54,11 @@ export function writeNextVersion(folder: string, more: readonly Edit[] = []): vo
   ])
     cpSync(join(root, name), join(folder, name), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+}
+
+/** Writes a checkout of the later version to `folder`. */
+export function writeNextVersion(folder: string, more: readonly Edit[] = []): void {
+  copyCheckout(folder);
   for (const [file, after, added] of [...edits, ...more]) {
     const path = join(folder, 'src', file);
     const text = readFileSync(path, 'utf8');

@@ -20,6 +20,7 @@ import { architectures, ownArchitecture } from '../../../deploy/package/architec
 import { makeDeb, type Package } from '../../../deploy/package/deb.ts';
 import { indexRepository } from '../../../deploy/release/repository.ts';
 import { createKey, Signer } from '../../../deploy/release/signer.ts';
+import { shipped } from '../../../src/model/shipped.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { missingForSoak, shell } from '../cluster/cluster.ts';
 import { installPackage } from '../cluster/installed-package.ts';
@@ -69,26 +70,35 @@ export class Site {
 
   /** Returns the settings with which a build takes stand-ins in place of its downloads from GitHub. k3s is only the header of a program. */
   standIns(hasRealApptainer = false) {
-    publishApptainer(this.folder, hasRealApptainer);
+    const apptainer = publishApptainer(this.folder, hasRealApptainer);
     for (const [name, { elfMachine }] of Object.entries(architectures)) {
       const [file, head] = [
         name === 'amd64' ? 'k3s' : `k3s-${name}`,
         Buffer.from('\x7fELF\x02\x01'.padEnd(20, '\0')),
       ];
       head.writeUInt16LE(elfMachine, 18);
-      writeFileSync(join(this.folder, file), head);
-      writeFileSync(join(this.folder, `sha256sum-${name}.txt`), `${sha256(head)}  ${file}\n`);
+      for (const { version } of shipped.k3s) {
+        const folder = join(this.folder, `v${version}`);
+        mkdirSync(folder, { recursive: true });
+        writeFileSync(join(folder, file), head);
+        writeFileSync(join(folder, `sha256sum-${name}.txt`), `${sha256(head)}  ${file}\n`);
+      }
     }
     return {
       K3S_URL: `file://${this.folder}`,
       APPTAINER_URL: `file://${this.folder}`,
+      APPTAINER_SHA256: sha256(readFileSync(apptainer)),
       TAILSCALE_URL: `${this.url}/tailscale`,
       SLURM_CACHE: join(cacheFolder, 'slurm'),
     };
   }
 
   /** Runs the build of `make release`. */
-  release(settings: Readonly<Record<string, string>>, hasRealApptainer = false): string {
+  release(
+    settings: Readonly<Record<string, string>>,
+    hasRealApptainer = false,
+    checkout = join(import.meta.dirname, '../../..'),
+  ): string {
     const env = {
       ...this.standIns(hasRealApptainer),
       URL: `${this.url}/release`,
@@ -100,7 +110,7 @@ export class Site {
       RELEASE: '0',
       ...settings,
     };
-    return must(process.execPath, [join(import.meta.dirname, '../../../deploy/release/build.ts')], {
+    return must(process.execPath, [join(checkout, 'deploy/release/build.ts')], {
       env,
       timeoutMs: 3_600_000,
     });

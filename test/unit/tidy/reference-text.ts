@@ -9,6 +9,7 @@ import { clusterMetrics } from '../../../src/agent/http/cluster-metrics.ts';
 import { agentMetrics, metricsText } from '../../../src/agent/http/metrics.ts';
 import { events, logOnlyEvents } from '../../../src/agent/runtime/event-log.ts';
 import { exitCodeHelp } from '../../../src/cli/exit.ts';
+import { type ShippedPart, shippedParts } from '../../../src/model/shipped.ts';
 import { quietAdmin, quietAgent } from '../agent/quiet-agent.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
 import { configRows } from './config-rows.ts';
@@ -99,6 +100,14 @@ const eventTable = (all: readonly (readonly [string, string])[]) =>
     all.map(([name, about]) => [`\`${name}\``, about]),
   );
 
+const shippedRow = ({ name, version, package: ours, source, supportEnds }: ShippedPart) => [
+  name,
+  source.kind === 'debian' ? `${version} or later` : version,
+  `\`${ours}\``,
+  `${source.kind}: \`${source.name}\``,
+  supportEnds ?? 'until its next version',
+];
+
 export async function referenceText(): Promise<string> {
   const { values } = await loadConfig({ file: '/dev/null', environment: {}, flags: [] });
   const helps = otherHelps();
@@ -140,6 +149,12 @@ ${table(
 These settings apply to the whole cluster. \`clusterctl config show\` prints them as one YAML document, and \`clusterctl config apply -f FILE\` replaces them. \`[]\` in a name marks a list.
 
 ${table(['setting', 'default', 'what it does'], configRows)}
+
+## Shipped parts
+
+A release contains these programs of other projects. SLURM's makers no longer support its release: its fixes come from Debian and from [our patches](../deploy/slurm/README.md#our-patches).
+
+${table(['part', 'version', 'package', 'source', 'last day of support'], shippedParts.map(shippedRow))}
 
 ## Exit codes
 
