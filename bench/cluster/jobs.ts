@@ -1,11 +1,13 @@
 // Compares short jobs on ClusterOS with the same jobs on a SLURM that was set up by hand, with its defaults. Both have three nodes and no
-// accounting, and take turns. Only ClusterOS has shared homes and scratch space.
+// accounting, and take turns. Only ClusterOS has shared homes and scratch space, and the SLURM of a release instead of Debian's.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { done } from '../../test/harness/cluster/agent-service.ts';
 import { asUser, shell, startCluster, user } from '../../test/harness/cluster/cluster.ts';
+import { installDeb } from '../../test/harness/cluster/installed-package.ts';
 import { untilWorks } from '../../test/harness/cluster/large-cluster.ts';
 import type { Host } from '../../test/harness/lab/host.ts';
+import { ownSlurmFile, ownSlurmNeeds } from '../../test/harness/slurm/own-slurm.ts';
 import { logProgress } from '../testbed/progress.ts';
 
 /** Milliseconds on ClusterOS, and on plain SLURM. */
@@ -37,7 +39,9 @@ PartitionName=main Nodes=ALL Default=YES
 }
 
 export async function measureJobs(): Promise<Readonly<Record<'srun' | 'hooked' | 'sbatch' | 'array', Pair>>> {
-  const lab = await startCluster({ spares: 3, accounting: false });
+  const slurm = await ownSlurmFile();
+  const prepare = async (host: Host) => (host.name < 'node-d' ? await installDeb(host, slurm) : undefined);
+  const lab = await startCluster({ spares: 3, accounting: false, packages: ownSlurmNeeds, prepare });
   try {
     // Only the soak needs the library that slows down disks.
     for (const host of lab.hosts) await shell(host, 'rm /etc/ld.so.preload');

@@ -46,7 +46,7 @@ const jobs: Part = {
       report.add(ours, 3, what, [{ what, goal, text: `${text(own)}, **${ratio} ×**` }]);
       report.add(theirs, 3, what, [{ what, text: `${peer}: ${text(plain)}` }]);
     };
-    add('`srun true`', '1.25 ×', 'plain SLURM', all.srun);
+    add('`srun true`', '2 ×, at most 0.4 s', 'plain SLURM', all.srun);
     add('`srun true`, again', '', 'with a `/tmp` for each job', all.hooked);
     add('`sbatch`', '1.1 ×', 'plain SLURM', all.sbatch);
     add('1,000 array tasks that do nothing', '', 'with `batch_sched_delay=0`', all.array, seconds);

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the files of clusteros-slurm in ./files, from the Debian source packages slurm-wlm and pmix in this folder.
+# Builds the files of clusteros-slurm in ./files, from the Debian source packages slurm-wlm and pmix and the patches in this folder.
 # Run it as root on Debian 11 with the packages that README.md names. The argument is the architecture, such as amd64.
 # shellcheck disable=SC2155,SC2016 # nproc does not fail, and mysql_config expands its own $1
 set -eu
@@ -13,6 +13,9 @@ eval "$(DEB_BUILD_MAINT_OPTIONS=hardening=+all,-bindnow DEB_CFLAGS_MAINT_STRIP=-
 export MAKEFLAGS="-j$(nproc)" PKG_CONFIG_LIBDIR="/usr/lib/$triplet/pkgconfig:/usr/share/pkgconfig"
 common="--build=$DEB_BUILD_GNU_TYPE --host=$triplet --disable-static --disable-dependency-tracking"
 
+dpkg-source --no-check --extract slurm-wlm_*.dsc slurm
+(cd slurm && sh ../apply-patches.sh ../*.patch)
+
 # PMIx keeps its soname while its interface changes, so SLURM's plugin hangs with the library of another release.
 dpkg-source --no-check --extract pmix_*.dsc pmix
 # shellcheck disable=SC2086
@@ -25,7 +28,6 @@ mkdir -p tools
 printf '#!/bin/sh\ncase $1 in --version) echo 10.5.0 ;; --include) pkg-config --cflags mariadb ;; *) pkg-config --libs mariadb ;; esac\n' >tools/mysql_config
 chmod +x tools/mysql_config
 
-dpkg-source --no-check --extract slurm-wlm_*.dsc slurm
 tools=$PWD/tools
 cd slurm
 # shellcheck disable=SC2086

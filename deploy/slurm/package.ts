@@ -20,6 +20,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { slurmPackages } from '../../src/model/releases.ts';
+import { shipped } from '../../src/model/shipped.ts';
 import { namespaceFlags } from '../image/base.ts';
 import { distributions } from '../image/distributions.ts';
 import { compilerProgressMs, errorLinesMax } from '../image/limits.ts';
@@ -27,9 +28,10 @@ import { type ArchitectureName, ownArchitecture } from '../package/architectures
 import { maintainer } from '../package/clusteros.ts';
 import type { Entry, Package } from '../package/deb.ts';
 import { pathsIn } from '../package/folders.ts';
+import { supportFields } from '../package/security-fields.ts';
 import { BuildError, requirePrograms } from '../package/tools.ts';
 import { debianKeys } from '../release/debian.ts';
-import type { Sources } from './sources.ts';
+import { recipeDigest, type Sources } from './sources.ts';
 
 /** Programs that are built on Debian 11 run on every later release. */
 const base = 'bullseye';
@@ -88,11 +90,7 @@ function bootstrapArguments(
 
 /** Returns the folder with the built files. @param kept folder for builds that later ones reuse @throws BuildError */
 async function compile(sources: Sources, architecture: ArchitectureName, kept: string): Promise<string> {
-  const recipe = [
-    sources.version,
-    readFileSync(join(import.meta.dirname, 'build.sh')),
-    ...Object.keys(libraries),
-  ];
+  const recipe = [sources.version, recipeDigest(), ...Object.keys(libraries)];
   const key = createHash('sha256').update(recipe.join()).digest('hex').slice(0, 12);
   const home = join(kept, `slurm-${key}-${architecture}`);
   if (existsSync(home)) return home;
@@ -152,7 +150,7 @@ export async function slurmPackage(
 ): Promise<Package> {
   const replaced = slurmPackages.join(', ');
   return {
-    name: 'clusteros-slurm',
+    name: shipped.slurm.package,
     version: sources.version,
     architecture,
     fields: {
@@ -163,10 +161,11 @@ export async function slurmPackage(
       Conflicts: replaced,
       Replaces: replaced,
       Provides: slurmPackages.map(name => `${name} (= ${sources.version})`).join(', '),
+      ...supportFields(shipped.slurm, sources.debianVersions),
     },
     summary: 'the SLURM that all members of a ClusterOS cluster run',
     description: [
-      "Built from Debian 13's source, with a private PMIx. Contains only the programs.\n The ClusterOS agent configures and starts them.",
+      "Built from Debian 13's source, with a private PMIx and our own security patches.\n Contains only the programs. The ClusterOS agent configures and starts them.",
     ],
     entries: [
       ...entriesIn(await compile(sources, architecture, kept)),

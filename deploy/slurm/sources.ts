@@ -1,30 +1,46 @@
 // Downloads the Debian source packages from which clusteros-slurm is built.
-import { globSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { shipped } from '../../src/model/shipped.ts';
 import { ownArchitecture } from '../package/architectures.ts';
-import { debianApt } from '../release/debian.ts';
+import { debianApt, sourceVersionsIn } from '../release/debian.ts';
 
-/** Raise this after a change of build.sh or of the package, so that the machines see an update. */
-const revision = 1;
+/** Machines see an update only if `number` rises. A test fails if {@link recipeDigest} is no longer `digest`. */
+export const revision = { number: 2, digest: 'f7474cbe2b29' };
+
+/** Our own part of the source: the scripts and the patches. */
+const recipeFiles = () => globSync(join(import.meta.dirname, '{*.sh,patches/*.patch}')).sort();
+
+export function recipeDigest(): string {
+  const hash = createHash('sha256');
+  for (const file of recipeFiles()) hash.update(readFileSync(file));
+  return hash.digest('hex').slice(0, 12);
+}
 
 export interface Sources {
-  /** The version of clusteros-slurm, such as `24.11.5-4+deb13u1+pmix5.0.7.1+c1`. */
+  /** The version of clusteros-slurm, such as `24.11.5-4+deb13u1+pmix5.0.7.1+c2`. */
   readonly version: string;
-  /** The paths of the source packages' files, and of the build script. */
+  /** The version of each of Debian's source packages, by its name. */
+  readonly debianVersions: Readonly<Record<string, string>>;
+  /** The paths of the source packages' files, of our patches and of the scripts. */
   readonly files: readonly string[];
 }
 
 /** @throws BuildError */
 export function downloadSources(work: string): Sources {
   const cwd = join(work, 'slurm-sources');
-  debianApt('deb-src', ownArchitecture, cwd)('source', '--download-only', 'slurm-wlm', 'pmix');
-  const versionOf = (name: string) =>
-    basename(globSync(`${name}_*.dsc`, { cwd })[0] ?? '', '.dsc').slice(name.length + 1);
+  const names = [shipped.slurm.source.name, shipped.pmix.source.name];
+  debianApt('deb-src', ownArchitecture, cwd)('source', '--download-only', ...names);
+  const debianVersions = sourceVersionsIn(globSync('*.dsc', { cwd }).join('\n'), names);
+  const [slurm, pmix = ''] = Object.values(debianVersions);
   return {
-    version: `${versionOf('slurm-wlm')}+pmix${versionOf('pmix').replaceAll('-', '.')}+c${revision}`,
+    version: `${slurm}+pmix${pmix.replaceAll('-', '.')}+c${revision.number}`,
+    debianVersions,
     files: [
-      ...globSync(join(cwd, '{slurm-wlm,pmix}_*')).sort(),
-      ...['build.sh', 'README.md'].map(name => join(import.meta.dirname, name)),
+      ...globSync(join(cwd, `{${names}}_*`)).sort(),
+      ...recipeFiles(),
+      join(import.meta.dirname, 'README.md'),
     ],
   };
 }

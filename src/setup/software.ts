@@ -4,9 +4,11 @@ import { systemOf } from '../host/os-release.ts';
 import { ask, hasMysql, installedOn, simulate } from '../integrations/apt/apt.ts';
 import { machineObstacle, systemDiskObstacle } from '../integrations/drbd/requirements.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
+import { mungeFault, updateMunge } from '../integrations/slurm/vulnerabilities.ts';
 import { storagePackages } from '../model/home.ts';
 import { accountingPackages, localNames, mpiPackages } from '../model/releases.ts';
 import { messageOf } from '../model/service-error.ts';
+import { shipped } from '../model/shipped.ts';
 import type { Finding } from './checks.ts';
 
 /** What a cluster has besides SLURM. */
@@ -38,22 +40,43 @@ export interface SoftwarePlan {
   readonly findings: readonly Finding[];
 }
 
-const ownSlurm = 'clusteros-slurm';
+const ownSlurm = shipped.slurm.package;
 const ofRelease = ['clusteros', 'clusteros-archive-keyring', 'clusteros-restic', 'clusteros-uv'];
 const tools = ['libpam-systemd', 'logrotate', 'mtools', 'openssh-server', 'rsync'];
 const releaseIn = (text: string) => /\b(\d\d\.\d\d)\./.exec(text)?.[1] ?? '';
 
+/** The version that apt would install; empty if there is none. */
+const candidateOf = async (host: Host, name: string) =>
+  /Candidate: (\d\S*)/.exec(await ask(host, 'apt-cache', 'policy', name))?.[1] ?? '';
+
 async function chooseSlurm(host: Host, { clusterSlurm, installer }: SoftwareWish) {
   const installed = await installedOn(host);
   const present = releaseIn((installed.get(ownSlurm) ?? installed.get('slurmd'))?.version ?? '');
-  const offered = async (name: string) =>
-    releaseIn(/Candidate: (.*)/.exec(await ask(host, 'apt-cache', 'policy', name))?.[1] ?? '');
+  const offered = async (name: string) => releaseIn(await candidateOf(host, name));
   const ours = installer === 'nobody' ? '' : await offered(ownSlurm);
+  // Even the same release of the distribution lacks our security patches.
+  const lacksOurs = ours !== '' && (ours !== present || !installed.has(ownSlurm));
   // A cluster from before clusteros-slurm may run an older release.
-  if (ours !== '' && ours !== present && accepts(clusterSlurm || ours, ours))
-    return { slurm: ours, names: [ownSlurm] };
+  if (lacksOurs && accepts(clusterSlurm || ours, ours)) return { slurm: ours, names: [ownSlurm] };
   if (await host.which('slurmd')) return { slurm: present, names: [] };
   return { slurm: present || (await offered('slurmd')), names: ['slurm-wlm'] };
+}
+
+/** @param present the installed version of munge */
+async function chooseMunge(host: Host, { installer }: SoftwareWish, present: string | undefined) {
+  if (present !== undefined && mungeFault(present) === '') return { needsUpdate: false, findings: [] };
+  const candidate = await candidateOf(host, 'munge');
+  const hasFix = candidate !== '' && mungeFault(candidate) === '';
+  if (hasFix && installer !== 'nobody') return { needsUpdate: present !== undefined, findings: [] };
+  const version = present ?? candidate;
+  const why = version && mungeFault(version);
+  const finding = hasFix
+    ? { why, fix: updateMunge }
+    : {
+        why: `${why}, and this machine's package lists have no fix`,
+        fix: `turn on the distribution's security updates, and ${updateMunge}. If that does not help, move to a later release`,
+      };
+  return { needsUpdate: false, findings: why === '' ? [] : [{ ...finding, isWarning: true }] };
 }
 
 async function hasTimeDaemon(host: Host): Promise<boolean> {
@@ -123,14 +146,16 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
   const missing = (names: readonly string[]) =>
     localNames(names, system, hasOurSlurm).filter(name => installed.get(name)?.state !== 'installed');
   const forHomes = packagesFor(storage);
+  const munge = await chooseMunge(host, wish, installed.get('munge')?.version);
   const required = [
     ...(installer === 'script'
       ? [...ofRelease, ...missing([...tools, ...((await hasTimeDaemon(host)) ? [] : ['systemd-timesyncd'])])]
       : []),
     ...slurm.names,
-    ...missing(['munge', ...(isNew ? [] : forHomes)]),
+    ...(munge.needsUpdate ? ['munge'] : missing(['munge'])),
+    ...missing(isNew ? [] : forHomes),
   ];
-  const [packages, findings] = [[] as string[], [] as Finding[]];
+  const [packages, findings] = [[] as string[], [...munge.findings] as Finding[]];
   let removals: readonly string[] = [];
   /** Resolves with false if the machine will not have these packages. @param loss what happens then; absent if they are needed */
   const add = async (names: readonly string[], loss?: string) => {

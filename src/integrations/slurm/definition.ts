@@ -1,4 +1,5 @@
 // Declares the SLURM integration to the agent.
+import { messageOf } from '../../model/service-error.ts';
 import type { Definition } from '../../reconcile/definition.ts';
 import { slurmVersion } from './capabilities.ts';
 import { mungeKey, service } from './names.ts';
@@ -11,6 +12,12 @@ export const slurm: Definition = {
     notInstalled: 'slurmctld and slurmd are not installed. Run "apt-get install slurm-wlm munge"',
     prerequisites: ['munge'],
     version: slurmVersion,
+    warnings: async host => {
+      const { vulnerabilitiesOn } = await import('./vulnerabilities.ts');
+      return await vulnerabilitiesOn(host).catch(error => [
+        [`cannot check for known vulnerabilities: ${messageOf(error)}`, 'run "dpkg --audit"'],
+      ]);
+    },
   },
   flags: {
     accounting:

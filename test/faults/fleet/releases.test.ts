@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { attempt, secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
-import { must } from '../../harness/command.ts';
+import { rebootingShell } from '../../harness/cluster/rebooting-shell.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
@@ -66,15 +66,7 @@ step('all run our SLURM, each has a feature for its release, and only one databa
   const [source = ''] = readdirSync(join(site.folder, 'release/source'));
   assert.match(
     readdirSync(join(site.folder, 'release/source', source)).join(),
-    /build\.sh.*pmix_.*slurm-wlm_.*orig/,
-  );
-  const check = join(import.meta.dirname, '../../../deploy/slurm/check.ts');
-  const run = () => must(process.execPath, [check], { env: { URL: `file://${site.folder}/release` } });
-  assert.match(run(), /up to date/);
-  await site.withChanged(
-    'release/SHA256SUMS',
-    text => String(text).replaceAll('+pmix', '~+pmix'),
-    async () => assert.throws(run, /make a release/),
+    /io-length\.patch.*apply-patches\.sh.*build\.sh.*pmix_.*slurm-wlm_.*orig/,
   );
 });
 
@@ -132,16 +124,8 @@ step('each release reads a file, and Debian 12 restores it', async () => {
 step('Debian 12 moves to 13 while it is drained', async t => {
   const { a, b, lab, site } = world;
   site.publish('next', upgradePackages(debianTree('trixie'), a));
-  const shell = async (line: string) => {
-    if (line !== 'reboot') return shellOn(a, '/root')(`export DEBIAN_FRONTEND=noninteractive; ${line}`);
-    await asRoot(a, 'sync');
-    await lab.powerOff(a.name);
-    await lab.powerOn(a.name);
-    await untilOutput(a, 'clusterctl wait --for leader && echo up', /^up/m);
-    return { exitCode: 0, stdout: '', stderr: '' };
-  };
   const startMs = performance.now();
-  await guide.follow('Move to the next release', shell, {
+  await guide.follow('Move to the next release', rebootingShell(lab, a), {
     // The site's folder stands for the suite.
     values: { atlas: a.name, trixie: 'next', 'full-upgrade': 'full-upgrade --yes --no-install-recommends' },
   });

@@ -14,7 +14,9 @@ export function missingForShim(): string | undefined {
 }
 
 /** Compiles a library, or the program delay-line, into a new folder that every user can read. @throws Error with the compiler's output */
-export function compileShim(name: 'lossy-disk' | 'clock-ahead' | 'slow-disk' | 'delay-line'): {
+export function compileShim(
+  name: 'lossy-disk' | 'clock-ahead' | 'slow-disk' | 'other-sender' | 'delay-line',
+): {
   readonly shim: string;
   readonly remove: () => void;
 } {
