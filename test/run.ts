@@ -10,6 +10,7 @@ import faultSeconds from './faults/seconds.json' with { type: 'json' };
 import { packageFile } from './harness/cluster/installed-package.ts';
 import { diskImage, makeImage, missingForDisk } from './harness/disk/image.ts';
 import { buildK3s, isBuilt, k3sVersion, missingForBuild, olderK3sVersion } from './harness/k3s/build.ts';
+import { buildControlPlane, kubernetesVersion } from './harness/k3s/control-plane.ts';
 import { missingRealK3s } from './harness/k3s/package.ts';
 import { buildRelease } from './harness/k3s/release.ts';
 import { buildKernel, missingForKernel } from './harness/kernel/build.ts';
@@ -175,6 +176,10 @@ async function prepareArea(area: string): Promise<void> {
   if (area === 'k3s' && missingForBuild() === '')
     for (const version of [k3sVersion, ...(needsOlderK3s ? [olderK3sVersion] : [])])
       await prepare(`compile k3s ${version}, unless it is cached`, () => buildK3s(console.log, version));
+  if (area === 'k3s' && areas.k3s?.includes('test/faults/k3s/newest-api.test.ts') && missingForBuild() === '')
+    await prepare(`compile Kubernetes ${kubernetesVersion}, unless it is cached`, () =>
+      buildControlPlane(console.log),
+    );
   if (['kubernetes', 'k3s'].includes(area) && missingRealK3s() === undefined)
     await prepare('pack k3s with real containers, unless it is cached', () => buildRelease(console.log));
   if (area === 'disk' && missingForDisk() === undefined) {

@@ -8,7 +8,7 @@ import type { Definition, Warning } from '../../reconcile/definition.ts';
 import { checkpointsFixedIn } from './limits.ts';
 import { folders, isImageArchive, serverToken } from './names.ts';
 import { templateWarnings } from './node/power-cut.ts';
-import { type Version, versionFrom } from './versions.ts';
+import { isUnmaintained, type Version, versionFrom } from './versions.ts';
 
 export const k3s: Definition = {
   name: service,
@@ -35,8 +35,10 @@ async function version(host: Host): Promise<string | undefined> {
   return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
 }
 
-/** No setting closes this hole. The k3s of a ClusterOS release does not have it. */
+/** No setting closes these holes. The k3s of a ClusterOS release does not have them. */
 function runtimeWarnings(own: Version | undefined): readonly Warning[] {
+  if (own && isUnmaintained(own))
+    return [[`k3s v1.${own.minor} gets no more security fixes`, 'see "Upgrade k3s" in kubernetes.md']];
   const fixed = own && checkpointsFixedIn[`1.${own.minor}`];
   if (!fixed || own.patch >= fixed) return [];
   return [

@@ -59,7 +59,7 @@ export const flannelFixedIn: Readonly<Record<string, number>> = {
   '1.36': 2,
 };
 /** For each minor version, the first patch release whose containerd follows no link in an image that claims to be a checkpoint (CVE-2026-53489). */
-export const checkpointsFixedIn: Readonly<Record<string, number>> = { '1.34': 9, '1.35': 6, '1.36': 2 };
+export const checkpointsFixedIn: Readonly<Record<string, number>> = { '1.35': 6, '1.36': 2 };
 /** Timeout for `k3s server --cluster-reset`, which reads and rewrites a whole snapshot. The value allows for a multi-gigabyte snapshot on a slow disk. */
 export const resetTimeoutMs = 600_000;
 /** Timeout for copying a datastore. etcd limits a datastore to 8 GB. */

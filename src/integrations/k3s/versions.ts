@@ -1,9 +1,14 @@
 // Parses k3s versions such as `v1.34.9+k3s1`. Detects unsupported versions, version skew and a known flannel bug.
+import { shipped } from '../../model/shipped.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { flannelFixedIn } from './limits.ts';
 
-/** Supported Kubernetes minor versions: the tested version and one on either side. */
-const supportedMinors: readonly number[] = [34, 35, 36];
+const maintainedMinors = shipped.k3s
+  .map(({ version }) => versionFrom(`v${version}`)?.minor ?? 0)
+  .toReversed();
+const [oldestMaintained = 0] = maintainedMinors;
+/** A cluster whose release has just reached its end of support must keep running until it is upgraded. */
+const supportedMinors: readonly number[] = [oldestMaintained - 1, ...maintainedMinors];
 
 export interface Version {
   readonly minor: number;
@@ -49,6 +54,8 @@ export function unsupportedText(version: Version | undefined): string {
       : 'upgrade ClusterOS, or install an older k3s';
   return `k3s v1.${version.minor}.${version.patch} is not supported (supported versions: ${supported}): ${fix}`;
 }
+
+export const isUnmaintained = ({ minor }: Version): boolean => minor < oldestMaintained;
 
 /** True when flannel in this version permanently loses its network interface when tailscaled restarts. */
 export function losesFlannel(version: Version | undefined): boolean {

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { goProgram, runGo } from '../../../deploy/image/go.ts';
 import { cacheFolder as sharedCache } from '../cache-folder.ts';
 
-/** The version of the sources in program/go.mod. A release of ClusterOS has a later patch of it. */
+/** The version of the sources in program/go.mod. A release of ClusterOS has a later patch of it, and later minor releases (control-plane.ts). */
 export const k3sVersion = 'v1.35.1+k3s1';
 
 /**

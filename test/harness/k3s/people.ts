@@ -8,22 +8,10 @@ export interface Outcome {
   readonly text: string;
 }
 
-/** A user's login on a member. */
-export class Login {
-  readonly #host: Host;
-  readonly #user: string;
-
-  constructor(host: Host, user: string) {
-    this.#host = host;
-    this.#user = user;
-  }
-
+/** Runs scripts in which kubectl acts as one person. */
+export abstract class Session {
   /** Resolves with the exit code and all output. */
-  async attempt(script: string): Promise<Outcome> {
-    const argv = ['runuser', '-l', this.#user, '-c', `exec 2>&1; set -e; ${script}`];
-    const { exitCode, stdout } = await this.#host.run(argv, { timeoutMs: 600_000 });
-    return { exitCode, text: stdout };
-  }
+  abstract attempt(script: string): Promise<Outcome>;
 
   async run(script: string): Promise<string> {
     const { exitCode, text } = await this.attempt(script);
@@ -49,6 +37,24 @@ export class Login {
       explain: () => text,
     });
     return text;
+  }
+}
+
+/** A user's login on a member. */
+export class Login extends Session {
+  readonly #host: Host;
+  readonly #user: string;
+
+  constructor(host: Host, user: string) {
+    super();
+    this.#host = host;
+    this.#user = user;
+  }
+
+  async attempt(script: string): Promise<Outcome> {
+    const argv = ['runuser', '-l', this.#user, '-c', `exec 2>&1; set -e; ${script}`];
+    const { exitCode, stdout } = await this.#host.run(argv, { timeoutMs: 600_000 });
+    return { exitCode, text: stdout };
   }
 }
 

@@ -30,6 +30,14 @@ export interface Place {
   readonly share?: Share | undefined;
 }
 
+export const apiServerFlags: readonly string[] = [
+  'feature-gates=MutatingAdmissionPolicy=true',
+  'runtime-config=admissionregistration.k8s.io/v1beta1=true',
+  `default-unreachable-toleration-seconds=${unreachableToleranceS}`,
+  // etcd keeps old versions for up to two intervals. The default is five minutes.
+  'etcd-compaction-interval=1m',
+];
+
 /** @param joins URL of a server to join, or `found` for the first server, which creates the cluster */
 export function serverConfig(place: Place, settings: K3sSettings, joins: string): string {
   const { ip, name } = place.member;
@@ -50,13 +58,7 @@ export function serverConfig(place: Place, settings: K3sSettings, joins: string)
     // /etc/rancher/k3s/k3s.yaml becomes a link into this closed folder. If users could see the file, kubectl would ignore their own.
     'write-kubeconfig': `${folders.data}/server/etc/k3s.yaml`,
     'write-kubeconfig-mode': '0600',
-    'kube-apiserver-arg+': [
-      'feature-gates=MutatingAdmissionPolicy=true',
-      'runtime-config=admissionregistration.k8s.io/v1beta1=true',
-      `default-unreachable-toleration-seconds=${unreachableToleranceS}`,
-      // etcd keeps old versions for up to two intervals. The default is five minutes.
-      'etcd-compaction-interval=1m',
-    ],
+    'kube-apiserver-arg+': apiServerFlags,
     'etcd-snapshot-dir': folders.snapshots,
     'etcd-snapshot-schedule-cron': settings.snapshots.schedule,
     'etcd-snapshot-retention': settings.snapshots.keep,

@@ -35,7 +35,8 @@ test('a member gets no role if its k3s is unsupported or older than the minimum 
   assert.match(problem('v1.34.8+k3s1', 'v1.34.9'), /older than v1\.34\.9, the minimum version/);
   assert.match(
     problem('v1.33.9+k3s1'),
-    /not supported \(supported versions: v1\.34 to v1\.36\): install a newer k3s/,
+    /not supported \(supported versions: v1\.34 to v1\.37\): install a newer k3s/,
   );
-  for (const fine of ['v1.34.9+k3s1', 'something']) assert.equal(problem(fine, 'v1.34.9'), '');
+  for (const fine of ['v1.34.9+k3s1', 'v1.37.2+k3s1', 'something'])
+    assert.equal(problem(fine, 'v1.34.9'), '');
 });
