@@ -231,7 +231,9 @@ export class CopyRole implements RoleGroup {
     const report = { ...readyReport(service, server ? serverRole : copyRole), status };
     if (error) {
       const state = copies.some(lacksRoom) ? 'ready' : 'failing';
-      return { ...report, state, reason: error.reason, detail: error.message };
+      // With another DRBD, for one, the error itself says little.
+      const cause = this.#hardware.obstacle && `this machine ${this.#hardware.obstacle}; `;
+      return { ...report, state, reason: error.reason, detail: oneLine(`${cause}${error.message}`) };
     }
     if (server && status.differingKib) {
       const message = `the copies of the shared folders differ in ${status.differingKib} KiB: run "clusterctl home verify"`;

@@ -6,6 +6,7 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { failureUnconfined, runUnconfined } from '../../host/systemd.ts';
 import { copiesFolder, storagePackages } from '../../model/home.ts';
 import { hasOwnExports } from '../nfs/server.ts';
+import { drbdOf, isUsableDrbd, loadedDrbd } from './kernels.ts';
 
 const programs = ['conntrack', 'drbdsetup', 'mkfs.xfs', 'rpc.nfsd'];
 
@@ -26,8 +27,10 @@ export async function machineObstacle(host: Host): Promise<string> {
   if ((await textOf(host, '/run/systemd/container')) !== undefined) return 'has no kernel of its own';
   if (await hasOwnExports(host)) return 'has an NFS server of its own';
   const hasResources = (await host.listFolder('/etc/drbd.d')).some(name => name.endsWith('.res'));
-  if (hasResources || /^version: (?!8\.4\.)/.test(await textOrEmpty(host, '/proc/drbd')))
-    return 'has a DRBD of its own';
+  if (hasResources) return 'has a DRBD of its own';
+  const version = (await loadedDrbd(host)) ?? (await drbdOf(host));
+  if (version !== undefined && !isUsableDrbd(version))
+    return `has DRBD ${version}, but the shared folders need 8.4: boot an older kernel, or remove drbd-dkms if it is installed`;
   const names = await unloadedModules(host);
   // The agent's sandbox hides the modules.
   const probe = ['modprobe', '--dry-run', '--all', ...names];

@@ -71,9 +71,14 @@ test('a machine says what keeps it from having a copy', async () => {
   host.programs.set('systemd-run', () => ({ exitCode: 1 }));
   assert.match(await machineObstacle(host), /^cannot load the kernel modules drbd:/);
   host.put('/proc/drbd', 'version: 9.2.12 (api:2/proto:118-122)\n');
-  assert.equal(await machineObstacle(host), 'has a DRBD of its own');
+  assert.match(
+    await machineObstacle(host),
+    /^has DRBD 9.2.12, but the shared folders need 8.4: boot an older kernel/,
+  );
   host.put('/proc/drbd', 'version: 8.4.11 (api:1/proto:86-101)\n');
   assert.equal(await machineObstacle(host), '');
+  host.put('/etc/drbd.d/mail.res', '');
+  assert.equal(await machineObstacle(host), 'has a DRBD of its own');
   host.put('/etc/exports.d/zfs.exports', '/tank *(rw)\n');
   assert.equal(await machineObstacle(host), 'has an NFS server of its own');
 });

@@ -1,0 +1,46 @@
+// Finds out which DRBD a kernel has. The shared folders need 8.4, and DRBD 9 is on its way into Linux.
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { outcomeUnconfined } from '../../host/systemd.ts';
+import { byVersion } from '../../model/shipped.ts';
+
+/** The newest Linux in which we have seen DRBD 8.4. */
+const lastCheckedLinux = '7.3';
+const modinfoTimeoutS = 30;
+
+export const isUsableDrbd = (version: string): boolean => version.startsWith('8.4.');
+
+/** The version of the loaded module; undefined if it is not loaded. */
+export const loadedDrbd = async (host: Host) =>
+  /^version: (\S+)/.exec(await textOrEmpty(host, '/proc/drbd'))?.[1];
+
+/** The version of the module of an installed kernel, by default the running one; undefined if that has none. Needs root. */
+export async function drbdOf(host: Host, kernel?: string): Promise<string | undefined> {
+  const modinfo = ['modinfo', '--field=version', ...(kernel ? ['-k', kernel] : []), 'drbd'];
+  // The agent's sandbox hides the modules.
+  const { hasFailed, output } = await outcomeUnconfined(host, modinfo, modinfoTimeoutS);
+  return hasFailed ? undefined : /^\d\S*/m.exec(output)?.[0];
+}
+
+/**
+ * Warns if a member with a copy of the shared folders is about to boot a kernel that cannot keep it; empty if there is no such risk.
+ * @param packages the names of those that an upgrade installs
+ * @param waiting an installed kernel that the next boot takes; undefined if that is the running one
+ */
+export async function nextKernelWarning(
+  host: Host,
+  packages: readonly string[],
+  waiting: string | undefined,
+): Promise<string> {
+  const loss = 'which cannot keep its copy of the shared folders';
+  const version = waiting && (await drbdOf(host, waiting));
+  if (version && !isUsableDrbd(version))
+    return `the kernel ${waiting} has DRBD ${version}, ${loss}: remove that kernel first`;
+  // A package that is not downloaded yet shows only its version.
+  const unchecked = packages
+    .flatMap(name => /^linux-image-(?:unsigned-)?(\d+\.\d+)/.exec(name)?.[1] ?? [])
+    .find(linux => byVersion(linux, lastCheckedLinux) > 0);
+  return unchecked
+    ? `Linux ${unchecked} may have DRBD 9, ${loss}: to be safe, hold the kernel with "apt-mark hold"`
+    : '';
+}
