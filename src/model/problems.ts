@@ -32,6 +32,8 @@ export interface ProblemArguments {
   readonly 'operation-running': OfOperation;
   readonly 'decisions-due': { readonly count: number };
   readonly 'upgrade-unfinished': Readonly<Record<'state' | 'summary' | 'fix', string>>;
+  readonly 'support-ended': Readonly<Record<'name' | 'version' | 'day' | 'members', string>>;
+  readonly 'source-newer': Readonly<Record<'name' | 'version' | 'ours' | 'members', string>>;
   readonly 'no-reports': None;
   readonly 'role-failing': OfRole;
   readonly 'role-starting': OfRole;

@@ -43,6 +43,13 @@ export type Condition = (typeof conditions)[number];
 /** An SSH host key, as in known_hosts (sshd(8)). */
 export const hostKey = z.string().regex(/^ssh-ed25519 [A-Za-z0-9+/]{68}$/);
 
+/** A package of ours, and the last day of its support. */
+const supportEnd = z.object({ name: safeText, version: safeText, day: safeText });
+export type SupportEnd = z.infer<typeof supportEnd>;
+/** A source package of Debian, and the package of ours that was built from an older version of it. */
+const newerSource = z.object({ name: safeText, version: safeText, ours: safeText });
+export type NewerSource = z.infer<typeof newerSource>;
+
 /** What a role has observed. Each role fills in only its own fields. */
 const status = z
   .object({
@@ -93,7 +100,13 @@ const status = z
     movedVersion: count,
     /** How often in a row the member has failed to move files. */
     failedMoves: count,
-    updates: z.object({ securityUpdates: count, needsReboot: z.boolean(), updatesUnknown: z.boolean() }),
+    updates: z.object({
+      securityUpdates: count,
+      needsReboot: z.boolean(),
+      updatesUnknown: z.boolean(),
+      supportEnds: list(supportEnd).optional(),
+      newerSources: list(newerSource).optional(),
+    }),
     /** Hash of the certificate authority on a k3s server. */
     caHash: safeText,
     /** ID of the server token that encrypts the server's datastore. */

@@ -96,6 +96,7 @@ export const runBy = {
     'Without Tailscale',
     'curl -fsSL RELEASE_URL/install.sh | sh -s image',
   ],
+  'faults/slurm/patches.test.ts': ['Replace the SLURM of the distribution'],
   'faults/fleet/serve.test.ts': ['Change the release'],
   'faults/fleet/releases.test.ts': [
     'Rename a machine',
@@ -196,6 +197,7 @@ export const notRun: Readonly<Record<string, string>> = {
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
   'k3s certificate rotate-ca': 'the page warns against this command',
+  'git pull && make serve': 'faults/fleet/serve.test.ts changes its clone, and runs the second command',
   'make serve': 'faults/fleet/serve.test.ts runs it in a clone, and not on a lab host',
   'clusterctl package add conntrack drbd-utils nfs-kernel-server xfsprogs':
     'the lab hosts have these packages already',

@@ -51,6 +51,8 @@ export async function healthOf(client: HealthSource): Promise<Health> {
     ['operations', 'none running'],
     ['upgrade', upgradeText(status)],
     ['updates', updatesText(members)],
+    ['support', undefined],
+    ['sources', undefined],
     ...siteTexts(members),
     ['reports', undefined],
     ...serviceTexts(members),

@@ -4,6 +4,7 @@ import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { Operation__Output } from '../../api/gen/clusteros/v1/Operation.ts';
 import { activeReports, levelOf } from '../../api/health.ts';
 import { isUnsettling, operationText, standingFailures } from '../../api/operations.ts';
+import { listed } from '../../api/text.ts';
 import type { Problem, ProblemOf } from '../../model/problems.ts';
 
 export interface Observations {
@@ -46,6 +47,7 @@ export function problemsIn({ status, members, operations, leaderFault }: Observa
         member: '',
         args: { state: upgrade.state, summary: upgrade.summary, fix: upgrade.fix },
       },
+    ...supportProblems(present),
     // An agent that has just started has no reports, which says nothing about its roles.
     ...members
       .filter(
@@ -103,6 +105,31 @@ function operationProblems(
     ...failed.map(about('operation-failed')),
     ...running.map(about('operation-running')),
     ...(decisionsDue > 0 ? [due] : []),
+  ];
+}
+
+/** These are about a package and not about a member, so that a lab hears of each only once. */
+function supportProblems(members: readonly Member__Output[]): readonly Problem[] {
+  const byPackage = <Finding extends { readonly name: string }>(
+    findingsOf: (member: Member__Output) => readonly Finding[],
+  ) => {
+    const all = members.flatMap(member =>
+      findingsOf(member).map(finding => ({ finding, member: member.name })),
+    );
+    const groups = Map.groupBy(all, ({ finding }) => finding.name).values();
+    return [...groups].flatMap(same =>
+      same
+        .slice(0, 1)
+        .map(({ finding }) => ({ ...finding, members: listed(same.map(({ member }) => member)) })),
+    );
+  };
+  return [
+    ...byPackage(each => each.supportEnds).map(
+      args => ({ code: 'support-ended', member: '', args }) as const,
+    ),
+    ...byPackage(each => each.newerSources).map(
+      args => ({ code: 'source-newer', member: '', args }) as const,
+    ),
   ];
 }
 

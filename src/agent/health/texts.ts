@@ -20,6 +20,9 @@ const absenceFix = (name: string, command: string) =>
 const silence = (who: string, seenMs: number) =>
   `${who} has not responded ${seenMs > 0 ? `for ${ageText(seenMs)}` : 'since this agent started'}`;
 
+const newReleaseFix =
+  'If the cluster comes from "make serve", run "git pull && make serve" there. Then run "clusterctl upgrade".';
+
 export const votersText = ({ voters, votersAnswering, quorum }: ProblemArguments['quorum-lost']) =>
   `${votersAnswering} of ${voters} reachable, ${quorum} needed`;
 
@@ -93,6 +96,20 @@ const catalogue: {
   'operation-running': ({ progress }) => about('operations', 'running', progress),
   'decisions-due': ({ count }) => about('operations', 'starting', `${count} about to start`),
   'upgrade-unfinished': ({ state, summary, fix }) => about('upgrade', state, summary, fix),
+  'support-ended': ({ name, version, day, members }) =>
+    about(
+      'support',
+      'ended',
+      `${name} ${version} on ${members} is past its end of support (${day})`,
+      newReleaseFix,
+    ),
+  'source-newer': ({ name, version, ours, members }) =>
+    about(
+      'sources',
+      'outdated',
+      `Debian has ${name} ${version}, which is newer than the source of ${ours} on ${members}`,
+      newReleaseFix,
+    ),
   'no-reports': (_args, { who }) => about('reports', 'starting', `waiting for the first reports of ${who}`),
   'role-failing': ofRole('failing'),
   'role-starting': ofRole('starting'),

@@ -70,6 +70,7 @@ export function memberOf(
   const { id } = record;
   const { rttMs, loss, heardAgoMs } = agent.contact(id);
   const own = id === agent.options.id;
+  const updates = record.services.find(({ status }) => status?.updates)?.status?.updates;
   return {
     id,
     state: record.state,
@@ -90,7 +91,9 @@ export function memberOf(
     loss: rttMs === undefined ? 0 : loss,
     // If this agent has never heard from the member, report the time since the agent started.
     seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
-    ...record.services.find(({ status }) => status?.updates)?.status?.updates,
+    ...updates,
+    supportEnds: [...(updates?.supportEnds ?? [])],
+    newerSources: [...(updates?.newerSources ?? [])],
     admitted: agent.isAdmitted(id),
     site: sites.get(id) ?? 0,
     ...availabilityOf(agent, view, id),

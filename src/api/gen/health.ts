@@ -42,6 +42,7 @@ import type { MemberList as _clusteros_v1_MemberList, MemberList__Output as _clu
 import type { MemberName as _clusteros_v1_MemberName, MemberName__Output as _clusteros_v1_MemberName__Output } from './clusteros/v1/MemberName.ts';
 import type { MemberRecord as _clusteros_v1_MemberRecord, MemberRecord__Output as _clusteros_v1_MemberRecord__Output } from './clusteros/v1/MemberRecord.ts';
 import type { MemberServiceClient as _clusteros_v1_MemberServiceClient, MemberServiceDefinition as _clusteros_v1_MemberServiceDefinition } from './clusteros/v1/MemberService.ts';
+import type { NewerSource as _clusteros_v1_NewerSource, NewerSource__Output as _clusteros_v1_NewerSource__Output } from './clusteros/v1/NewerSource.ts';
 import type { Operation as _clusteros_v1_Operation, Operation__Output as _clusteros_v1_Operation__Output } from './clusteros/v1/Operation.ts';
 import type { OperationList as _clusteros_v1_OperationList, OperationList__Output as _clusteros_v1_OperationList__Output } from './clusteros/v1/OperationList.ts';
 import type { OperationServiceClient as _clusteros_v1_OperationServiceClient, OperationServiceDefinition as _clusteros_v1_OperationServiceDefinition } from './clusteros/v1/OperationService.ts';
@@ -60,6 +61,7 @@ import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Outpu
 import type { StartUpgradeRequest as _clusteros_v1_StartUpgradeRequest, StartUpgradeRequest__Output as _clusteros_v1_StartUpgradeRequest__Output } from './clusteros/v1/StartUpgradeRequest.ts';
 import type { SteerUpgradeRequest as _clusteros_v1_SteerUpgradeRequest, SteerUpgradeRequest__Output as _clusteros_v1_SteerUpgradeRequest__Output } from './clusteros/v1/SteerUpgradeRequest.ts';
 import type { StreamEventsRequest as _clusteros_v1_StreamEventsRequest, StreamEventsRequest__Output as _clusteros_v1_StreamEventsRequest__Output } from './clusteros/v1/StreamEventsRequest.ts';
+import type { SupportEnd as _clusteros_v1_SupportEnd, SupportEnd__Output as _clusteros_v1_SupportEnd__Output } from './clusteros/v1/SupportEnd.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from './clusteros/v1/TagMemberRequest.ts';
 import type { TagMemberResponse as _clusteros_v1_TagMemberResponse, TagMemberResponse__Output as _clusteros_v1_TagMemberResponse__Output } from './clusteros/v1/TagMemberResponse.ts';
 import type { TestNotificationRequest as _clusteros_v1_TestNotificationRequest, TestNotificationRequest__Output as _clusteros_v1_TestNotificationRequest__Output } from './clusteros/v1/TestNotificationRequest.ts';
@@ -129,6 +131,7 @@ export interface ProtoGrpcType {
       MemberRecord: MessageTypeDefinition<_clusteros_v1_MemberRecord, _clusteros_v1_MemberRecord__Output>
       MemberService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_MemberServiceClient> & { service: _clusteros_v1_MemberServiceDefinition }
       MemberState: EnumTypeDefinition
+      NewerSource: MessageTypeDefinition<_clusteros_v1_NewerSource, _clusteros_v1_NewerSource__Output>
       Operation: MessageTypeDefinition<_clusteros_v1_Operation, _clusteros_v1_Operation__Output>
       OperationKind: EnumTypeDefinition
       OperationList: MessageTypeDefinition<_clusteros_v1_OperationList, _clusteros_v1_OperationList__Output>
@@ -152,6 +155,7 @@ export interface ProtoGrpcType {
       SteerUpgradeRequest: MessageTypeDefinition<_clusteros_v1_SteerUpgradeRequest, _clusteros_v1_SteerUpgradeRequest__Output>
       StepState: EnumTypeDefinition
       StreamEventsRequest: MessageTypeDefinition<_clusteros_v1_StreamEventsRequest, _clusteros_v1_StreamEventsRequest__Output>
+      SupportEnd: MessageTypeDefinition<_clusteros_v1_SupportEnd, _clusteros_v1_SupportEnd__Output>
       TagMemberRequest: MessageTypeDefinition<_clusteros_v1_TagMemberRequest, _clusteros_v1_TagMemberRequest__Output>
       TagMemberResponse: MessageTypeDefinition<_clusteros_v1_TagMemberResponse, _clusteros_v1_TagMemberResponse__Output>
       TestNotificationRequest: MessageTypeDefinition<_clusteros_v1_TestNotificationRequest, _clusteros_v1_TestNotificationRequest__Output>

@@ -21,6 +21,7 @@ import type { MemberList as _clusteros_v1_MemberList, MemberList__Output as _clu
 import type { MemberName as _clusteros_v1_MemberName, MemberName__Output as _clusteros_v1_MemberName__Output } from './clusteros/v1/MemberName.ts';
 import type { MemberRecord as _clusteros_v1_MemberRecord, MemberRecord__Output as _clusteros_v1_MemberRecord__Output } from './clusteros/v1/MemberRecord.ts';
 import type { MemberServiceClient as _clusteros_v1_MemberServiceClient, MemberServiceDefinition as _clusteros_v1_MemberServiceDefinition } from './clusteros/v1/MemberService.ts';
+import type { NewerSource as _clusteros_v1_NewerSource, NewerSource__Output as _clusteros_v1_NewerSource__Output } from './clusteros/v1/NewerSource.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from './clusteros/v1/RebootMemberRequest.ts';
 import type { RebootMemberResponse as _clusteros_v1_RebootMemberResponse, RebootMemberResponse__Output as _clusteros_v1_RebootMemberResponse__Output } from './clusteros/v1/RebootMemberResponse.ts';
 import type { RemoveMemberRequest as _clusteros_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _clusteros_v1_RemoveMemberRequest__Output } from './clusteros/v1/RemoveMemberRequest.ts';
@@ -29,6 +30,7 @@ import type { RenameMemberRequest as _clusteros_v1_RenameMemberRequest, RenameMe
 import type { RenameMemberResponse as _clusteros_v1_RenameMemberResponse, RenameMemberResponse__Output as _clusteros_v1_RenameMemberResponse__Output } from './clusteros/v1/RenameMemberResponse.ts';
 import type { ResumeMemberRequest as _clusteros_v1_ResumeMemberRequest, ResumeMemberRequest__Output as _clusteros_v1_ResumeMemberRequest__Output } from './clusteros/v1/ResumeMemberRequest.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
+import type { SupportEnd as _clusteros_v1_SupportEnd, SupportEnd__Output as _clusteros_v1_SupportEnd__Output } from './clusteros/v1/SupportEnd.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from './clusteros/v1/TagMemberRequest.ts';
 import type { TagMemberResponse as _clusteros_v1_TagMemberResponse, TagMemberResponse__Output as _clusteros_v1_TagMemberResponse__Output } from './clusteros/v1/TagMemberResponse.ts';
 import type { WatchMembersRequest as _clusteros_v1_WatchMembersRequest, WatchMembersRequest__Output as _clusteros_v1_WatchMembersRequest__Output } from './clusteros/v1/WatchMembersRequest.ts';
@@ -65,6 +67,7 @@ export interface ProtoGrpcType {
       MemberRecord: MessageTypeDefinition<_clusteros_v1_MemberRecord, _clusteros_v1_MemberRecord__Output>
       MemberService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_MemberServiceClient> & { service: _clusteros_v1_MemberServiceDefinition }
       MemberState: EnumTypeDefinition
+      NewerSource: MessageTypeDefinition<_clusteros_v1_NewerSource, _clusteros_v1_NewerSource__Output>
       RebootMemberRequest: MessageTypeDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberRequest__Output>
       RebootMemberResponse: MessageTypeDefinition<_clusteros_v1_RebootMemberResponse, _clusteros_v1_RebootMemberResponse__Output>
       RemoveMemberRequest: MessageTypeDefinition<_clusteros_v1_RemoveMemberRequest, _clusteros_v1_RemoveMemberRequest__Output>
@@ -75,6 +78,7 @@ export interface ProtoGrpcType {
       ResumeMemberRequest: MessageTypeDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_ResumeMemberRequest__Output>
       RotateKeys: EnumTypeDefinition
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
+      SupportEnd: MessageTypeDefinition<_clusteros_v1_SupportEnd, _clusteros_v1_SupportEnd__Output>
       TagMemberRequest: MessageTypeDefinition<_clusteros_v1_TagMemberRequest, _clusteros_v1_TagMemberRequest__Output>
       TagMemberResponse: MessageTypeDefinition<_clusteros_v1_TagMemberResponse, _clusteros_v1_TagMemberResponse__Output>
       VotingRole: EnumTypeDefinition

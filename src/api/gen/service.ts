@@ -25,6 +25,7 @@ import type { MemberName as _clusteros_v1_MemberName, MemberName__Output as _clu
 import type { MemberRecord as _clusteros_v1_MemberRecord, MemberRecord__Output as _clusteros_v1_MemberRecord__Output } from './clusteros/v1/MemberRecord.ts';
 import type { MemberServiceClient as _clusteros_v1_MemberServiceClient, MemberServiceDefinition as _clusteros_v1_MemberServiceDefinition } from './clusteros/v1/MemberService.ts';
 import type { MoveServiceRequest as _clusteros_v1_MoveServiceRequest, MoveServiceRequest__Output as _clusteros_v1_MoveServiceRequest__Output } from './clusteros/v1/MoveServiceRequest.ts';
+import type { NewerSource as _clusteros_v1_NewerSource, NewerSource__Output as _clusteros_v1_NewerSource__Output } from './clusteros/v1/NewerSource.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from './clusteros/v1/RebootMemberRequest.ts';
 import type { RebootMemberResponse as _clusteros_v1_RebootMemberResponse, RebootMemberResponse__Output as _clusteros_v1_RebootMemberResponse__Output } from './clusteros/v1/RebootMemberResponse.ts';
 import type { RecoverServiceRequest as _clusteros_v1_RecoverServiceRequest, RecoverServiceRequest__Output as _clusteros_v1_RecoverServiceRequest__Output } from './clusteros/v1/RecoverServiceRequest.ts';
@@ -38,6 +39,7 @@ import type { RoleServiceClient as _clusteros_v1_RoleServiceClient, RoleServiceD
 import type { ServicePart as _clusteros_v1_ServicePart, ServicePart__Output as _clusteros_v1_ServicePart__Output } from './clusteros/v1/ServicePart.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
 import type { ServiceStatus as _clusteros_v1_ServiceStatus, ServiceStatus__Output as _clusteros_v1_ServiceStatus__Output } from './clusteros/v1/ServiceStatus.ts';
+import type { SupportEnd as _clusteros_v1_SupportEnd, SupportEnd__Output as _clusteros_v1_SupportEnd__Output } from './clusteros/v1/SupportEnd.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from './clusteros/v1/TagMemberRequest.ts';
 import type { TagMemberResponse as _clusteros_v1_TagMemberResponse, TagMemberResponse__Output as _clusteros_v1_TagMemberResponse__Output } from './clusteros/v1/TagMemberResponse.ts';
 import type { WatchMembersRequest as _clusteros_v1_WatchMembersRequest, WatchMembersRequest__Output as _clusteros_v1_WatchMembersRequest__Output } from './clusteros/v1/WatchMembersRequest.ts';
@@ -79,6 +81,7 @@ export interface ProtoGrpcType {
       MemberService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_MemberServiceClient> & { service: _clusteros_v1_MemberServiceDefinition }
       MemberState: EnumTypeDefinition
       MoveServiceRequest: MessageTypeDefinition<_clusteros_v1_MoveServiceRequest, _clusteros_v1_MoveServiceRequest__Output>
+      NewerSource: MessageTypeDefinition<_clusteros_v1_NewerSource, _clusteros_v1_NewerSource__Output>
       RebootMemberRequest: MessageTypeDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberRequest__Output>
       RebootMemberResponse: MessageTypeDefinition<_clusteros_v1_RebootMemberResponse, _clusteros_v1_RebootMemberResponse__Output>
       RecoverServiceRequest: MessageTypeDefinition<_clusteros_v1_RecoverServiceRequest, _clusteros_v1_RecoverServiceRequest__Output>
@@ -94,6 +97,7 @@ export interface ProtoGrpcType {
       ServicePart: MessageTypeDefinition<_clusteros_v1_ServicePart, _clusteros_v1_ServicePart__Output>
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
       ServiceStatus: MessageTypeDefinition<_clusteros_v1_ServiceStatus, _clusteros_v1_ServiceStatus__Output>
+      SupportEnd: MessageTypeDefinition<_clusteros_v1_SupportEnd, _clusteros_v1_SupportEnd__Output>
       TagMemberRequest: MessageTypeDefinition<_clusteros_v1_TagMemberRequest, _clusteros_v1_TagMemberRequest__Output>
       TagMemberResponse: MessageTypeDefinition<_clusteros_v1_TagMemberResponse, _clusteros_v1_TagMemberResponse__Output>
       VotingRole: EnumTypeDefinition

@@ -34,7 +34,13 @@ const sameAs: Partial<Record<ProblemCode, ProblemCode>> = {
 
 /** A mild problem that lasts must not hide a worse one. */
 const keyOf = ({ check, member, code, args }: DescribedProblem) =>
-  [check, member, sameAs[code] ?? code, ...('role' in args ? [args.role] : [])].join(':');
+  [
+    check,
+    member,
+    sameAs[code] ?? code,
+    ...('role' in args ? [args.role] : []),
+    ...('name' in args ? [args.name] : []),
+  ].join(':');
 
 function lineOf([check, all]: readonly [string, readonly DescribedProblem[]]): string {
   const others = all.slice(textsMax).map(({ member }) => member);

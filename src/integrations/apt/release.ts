@@ -83,3 +83,10 @@ export async function refreshOthers(host: Host): ReturnType<typeof refresh> {
     .filter(line => !line.includes(url) && !line.startsWith('E: Some index files'));
   return others.some(line => line.startsWith('E: ')) ? aptError(others.join('\n')) : undefined;
 }
+
+/** Like {@link refresh}, and also says whether the release's own server has failed. */
+export async function refreshAll(host: Host) {
+  const [output, url] = [await refreshOutput(host), await releaseUrlOn(host)];
+  const isReleaseOff = output !== undefined && url !== undefined && output.includes(url);
+  return { problem: output === undefined ? undefined : aptError(output), isReleaseOff };
+}

@@ -1,10 +1,8 @@
 // Gets the frozen versions onto a member. A version that no source delivers any more is left out, so that it does not hold back the others.
 
 import type { Host } from '../../host/host.ts';
-import { commandTimeoutMs } from '../../host/limits.ts';
 import {
   aptGet,
-  ask,
   type Change,
   change,
   finishInterrupted,
@@ -15,6 +13,7 @@ import {
   simulate,
 } from '../../integrations/apt/apt.ts';
 import { partOf } from '../../integrations/apt/guarded.ts';
+import { isOlder, offersOf } from '../../integrations/apt/records.ts';
 import { deleteDownloads, removeOldKernels } from '../../integrations/apt/tidy.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import type { Upgrade } from '../../model/state/upgrade.ts';
@@ -88,11 +87,8 @@ async function lackedBy(host: Host, member: string, upgrade: Upgrade): Promise<r
   const targets: string[] = [];
   for (const { name, from, to } of changesFor(upgrade, member, await platformOf(host))) {
     const present = installed.get(name);
-    const isOlder = async (version: string) =>
-      version === from ||
-      (await host.run('dpkg', ['--compare-versions', version, 'lt', to], { timeoutMs: commandTimeoutMs }))
-        .exitCode === 0;
-    if (present ? !present.isHeld && (await isOlder(present.version)) : from === '')
+    const isBehind = async (version: string) => version === from || (await isOlder(host, version, to));
+    if (present ? !present.isHeld && (await isBehind(present.version)) : from === '')
       targets.push(`${name}=${to}`);
   }
   return targets;
@@ -100,10 +96,8 @@ async function lackedBy(host: Host, member: string, upgrade: Upgrade): Promise<r
 
 /** Those of `targets` that this machine's package lists have. A mirror drops a version once there is a newer one. */
 async function offered(host: Host, targets: readonly string[]): Promise<readonly string[]> {
-  if (targets.length === 0) return [];
-  const table = await ask(host, 'apt-cache', 'madison', ...targets.map(nameIn));
-  const known = [...table.matchAll(/^ *(\S+) \| +(\S+) \| .* Packages$/gm)].map(
-    ([, name, version]) => `${name}=${version}`,
-  );
+  const known = (await offersOf(host, targets.map(nameIn)))
+    .filter(({ isSource }) => !isSource)
+    .map(({ name, version }) => `${name}=${version}`);
   return targets.filter(each => known.includes(each));
 }

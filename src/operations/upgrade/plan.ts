@@ -31,7 +31,7 @@ export function brokenRule({ name, from, to }: Change, all: readonly Change[]): 
   if (name !== 'clusteros-k3s') return '';
   const [before, after] = [versionFrom(`v${from}`), versionFrom(`v${to}`)];
   if (before && after && after.minor > before.minor + 1)
-    return `k3s must not skip a minor release: install 1.${before.minor + 1} before ${to}`;
+    return `k3s must not skip a minor release: install 1.${before.minor + 1} before ${to}, as in "Upgrade k3s" in kubernetes.md`;
   // A new ClusterOS may support more releases than this one knows.
   return all.some(each => each.name === 'clusteros') ? '' : unsupportedText(after);
 }

@@ -3,16 +3,22 @@ import { dirname } from 'node:path';
 import { confMark, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { systemOf } from '../../host/os-release.ts';
-import { ask, dpkgMark, refresh, simulate } from '../../integrations/apt/apt.ts';
+import { ask, type Change, dpkgMark, simulate } from '../../integrations/apt/apt.ts';
 import { guardedPatterns, partOf } from '../../integrations/apt/guarded.ts';
-import { refreshOthers } from '../../integrations/apt/release.ts';
+import { refreshAll, refreshOthers } from '../../integrations/apt/release.ts';
+import { nextKernelWarning } from '../../integrations/drbd/kernels.ts';
+import { storageMembers } from '../../model/home.ts';
+import { releaseFiles } from '../../model/install-line.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import type { Survey } from '../../model/upgrade.ts';
 import { service, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
+import { isOurs, pendingUpdates, securityUpdates, targetOf } from './pending.ts';
+import { leftOutText } from './plan.ts';
 import { failedKernelPrefix, kernelPin } from './scripts.ts';
+import { debianLists, newerSourcesOf, ourPackages, refreshDebianLists, supportEndsIn } from './support.ts';
 
 const hourMs = 3_600_000;
 /** A machine that has just booted has more urgent work than to download package lists. */
@@ -62,16 +68,37 @@ export async function canBootOnce(host: Host): Promise<boolean> {
   );
 }
 
-const pendingOn = (host: Host) => simulate(host, 'upgrade', '--with-new-pkgs');
+/** What the weekly window installs. Our packages wait while their server is off, so that they do not hold back the distribution's. */
+async function securityChanges(host: Host, isReleaseOff: boolean) {
+  const updates = await securityUpdates(host);
+  const waiting = isReleaseOff ? updates.filter(({ name }) => isOurs(name)) : [];
+  const targets = updates.filter(each => !waiting.includes(each)).map(targetOf);
+  const names = waiting.map(({ name }) => name).join(', ');
+  return {
+    changes: await simulate(host, 'install', '--no-remove', ...targets),
+    note:
+      names &&
+      `the security update of ${names} ${leftOutText}, because the server of the release does not answer: is "make serve" running?`,
+  };
+}
+
+async function copyWarning(host: Host, view: ClusterView, changes: readonly Change[]): Promise<string> {
+  if (!storageMembers(view).some(({ id }) => id === view.self.id)) return '';
+  const { running, newest } = await kernelsOf(host);
+  return await nextKernelWarning(
+    host,
+    changes.map(({ name }) => name),
+    newest === running ? undefined : newest,
+  );
+}
 
 /** Downloads the package lists, and returns what an upgrade would change. @throws ServiceError */
-export async function survey(host: Host, isSecurityOnly: boolean): Promise<Survey> {
-  const stale = await refresh(host);
-  const all = await pendingOn(host);
-  const security = all
-    .filter(({ from, isSecurity }) => isSecurity && from !== '')
-    .map(({ name, to }) => `${name}=${to}`);
-  const changes = isSecurityOnly ? await simulate(host, 'install', '--no-remove', ...security) : all;
+export async function survey(host: Host, view: ClusterView, isSecurityOnly: boolean): Promise<Survey> {
+  const { problem: stale, isReleaseOff } = await refreshAll(host);
+  const all = await pendingUpdates(host);
+  const { changes, note } = isSecurityOnly
+    ? await securityChanges(host, isReleaseOff)
+    : { changes: all, note: '' };
   const possible = await simulate(host, 'dist-upgrade');
   const k3s = await host.which('k3s');
   const isRisky = changes.some(({ name }) => partOf(name) === 'the kernel') && !(await canBootOnce(host));
@@ -83,6 +110,7 @@ export async function survey(host: Host, isSecurityOnly: boolean): Promise<Surve
     ),
     needsReboot: await needsReboot(host),
     notes: [
+      ...[note, await copyWarning(host, view, changes)].filter(each => each !== ''),
       ...(isRisky ? ['the boot loader cannot fall back to the old kernel: stay near the machine'] : []),
       ...(stale ? [`some updates may be missing: ${stale.message}`] : []),
       ...(k3s?.startsWith('/usr/local/')
@@ -96,13 +124,28 @@ export async function survey(host: Host, isSecurityOnly: boolean): Promise<Surve
 
 /** Changes when a package list changes, because each index ends with its signature. */
 async function listsMark(host: Host): Promise<string> {
-  const indexes = (await host.listFolder(lists)).filter(name => /Release(\.gpg)?$/.test(name));
-  return (
-    await Promise.all(indexes.map(async name => (await host.readEnd(`${lists}/${name}`, 128)).text))
-  ).join('');
+  let mark = '';
+  for (const folder of [lists, debianLists])
+    for (const name of await host.listFolder(folder))
+      if (/Release(\.gpg)?$/.test(name)) mark += (await host.readEnd(`${folder}/${name}`, 128)).text;
+  return mark;
 }
 
-/** Reports pending security updates and a needed reboot. Runs apt only if something has changed. */
+const nothingFound = { securityUpdates: 0, packages: [], newerSources: [], error: '' };
+
+/** Asks apt and dpkg. Never rejects. @param hasLists whether apt has any package lists */
+async function inspect(host: Host, hasLists: boolean) {
+  try {
+    const packages = await ourPackages(host);
+    if (!hasLists) return { ...nothingFound, packages };
+    const [updates, newerSources] = [await securityUpdates(host), await newerSourcesOf(host, packages)];
+    return { securityUpdates: updates.length, packages, newerSources, error: '' };
+  } catch (error) {
+    return { ...nothingFound, error: messageOf(error) };
+  }
+}
+
+/** Reports pending security updates, a needed reboot, and our packages that get no fixes. Runs apt only if something has changed. */
 export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promise<boolean>): RoleGroup {
   const base = {
     service,
@@ -114,7 +157,9 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
   } as const;
   let refreshAtMs: number | undefined;
   let refreshErrors: readonly string[] = [];
-  let counted = { mark: '', updates: 0, error: '' };
+  let debianSources: string | undefined;
+  let inspectedMark = '';
+  let found: Awaited<ReturnType<typeof inspect>> = nothingFound;
   return {
     name: upgradeRoles.updates,
     isBackground: true,
@@ -125,28 +170,29 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
         if ((await host.sizeOf(dirname(path))) && (await textOf(host, path)) !== text)
           await host.writeFile(path, text, { mode: 0o644 });
       refreshAtMs = Math.min(refreshAtMs ?? view.wallMs + firstRefreshMs, view.wallMs + refreshIntervalMs);
-      if (view.wallMs >= refreshAtMs) {
+      const formerSources = debianSources;
+      debianSources = await textOrEmpty(host, releaseFiles.debianSources);
+      // Whoever has corrected that file wants to see the effect.
+      const isEdited = formerSources !== undefined && formerSources !== debianSources;
+      if (view.wallMs >= refreshAtMs || isEdited) {
         refreshAtMs = view.wallMs + refreshIntervalMs;
-        const error = await refreshOthers(host);
-        refreshErrors = error ? [error.message, ...refreshErrors].slice(0, 3) : [];
+        const [own, debian] = [await refreshOthers(host), await refreshDebianLists(host)];
+        const error = own?.message ?? debian;
+        refreshErrors = error ? [error, ...refreshErrors].slice(0, 3) : [];
       }
       const indexes = await listsMark(host);
       const mark = `${indexes}${await dpkgMark(host)}`;
-      if (indexes !== '' && mark !== counted.mark)
-        counted = await pendingOn(host).then(
-          all => ({
-            mark,
-            updates: all.filter(({ from, isSecurity }) => isSecurity && from !== '').length,
-            error: '',
-          }),
-          error => ({ mark, updates: 0, error: messageOf(error) }),
-        );
+      if (mark !== inspectedMark) found = await inspect(host, indexes !== '');
+      inspectedMark = mark;
       // Three failures in a row take a day.
-      const detail = oneLine(counted.error || (refreshErrors[2] ?? ''));
+      const detail = oneLine(found.error || (refreshErrors[2] ?? ''));
+      const supportEnds = supportEndsIn(found.packages, view.wallMs);
       const updates = {
-        securityUpdates: counted.updates,
+        securityUpdates: found.securityUpdates,
         needsReboot: await needsReboot(host),
         updatesUnknown: detail !== '',
+        ...(supportEnds.length > 0 && { supportEnds }),
+        ...(found.newerSources.length > 0 && { newerSources: found.newerSources }),
       };
       return Object.values(updates).some(Boolean) ? [{ ...base, detail, status: { updates } }] : [];
     },

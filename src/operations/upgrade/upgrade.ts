@@ -27,8 +27,9 @@ export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | '
     resume: () => Promise.reject(new Error('it is being upgraded: wait for its turn to end')),
     requests: {
       async 'upgrade.survey'(host, { securityOnly }) {
-        if (!(await isManaged(host, await context.view()))) throw new Error('upgrades need systemd and apt');
-        return await survey(host, securityOnly);
+        const view = await context.view();
+        if (!(await isManaged(host, view))) throw new Error('upgrades need systemd and apt');
+        return await survey(host, view, securityOnly);
       },
     },
     roleGroups: [updatesGroup(isManaged), steps],

@@ -5,6 +5,7 @@ import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts
 import { controllerOf, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
 import { attempt, untilNode, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { giveUv, newProject, type People, sciencePackages, startLab } from '../../harness/cluster/people.ts';
+import { startWebhook } from '../../harness/cluster/webhook.ts';
 import { configureLine } from '../../harness/configure.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
@@ -215,21 +216,11 @@ test('a partition can have a number as its name', async () => {
   await ada('srun -p 2080 true');
 });
 
-const webhook = `from http.server import *
-class Hook(BaseHTTPRequestHandler):
-    def do_POST(self):
-        with open('/root/messages', 'ab') as file: file.write(self.rfile.read(int(self.headers['Content-Length'])) + b'\\n')
-        self.send_response(204); self.end_headers()
-server = HTTPServer(('', 8080), Hook); open('/root/messages', 'w'); server.serve_forever()`;
-
 test('a job that asks for mail gets a warning or a notification, and a lost leader is announced once', async t => {
   const { lab, a, b, outside } = people;
   const submit = 'sbatch --mail-type=END -J train -o /dev/null --wait --wrap true';
   assert.match(await ada(submit), /no mail will be sent/);
-  outside.writeFile('/root/hook.py', webhook);
-  await shell(outside, 'systemd-run python3 /root/hook.py');
-  await untilOutput(outside, 'cat /root/messages', /^$/);
-  a.writeFile('/root/webhook.txt', `http://${outside.ip}:8080/hidden-path\n`);
+  a.writeFile('/root/webhook.txt', `${await startWebhook(outside)}\n`);
   await guide.follow('Get notifications', shellOn(a, '/root'));
   assert.doesNotMatch(await ada(submit), /no mail/);
   await untilOutput(outside, 'cat /root/messages', /"job".*ada: .*train.*COMPLETED/);

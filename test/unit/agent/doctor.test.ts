@@ -31,6 +31,8 @@ const member = (name: string, state = 'alive', reports: readonly Report[] = []) 
     state,
     services,
     problems: [],
+    supportEnds: [],
+    newerSources: [],
   } as unknown as Member__Output;
 };
 
@@ -295,6 +297,11 @@ const hostChanges: readonly [string, (host: MemoryHost) => unknown, Finding][] =
       "server ready; a user's image can read every file of this machine (CVE-2026-53489)",
       'install k3s v1.35.6 or later',
     ),
+  ],
+  [
+    'a release past its end of support',
+    host => host.programs.set('k3s', () => ({ stdout: 'k3s version v1.34.9+k3s1 (abc)\n' })),
+    note('k3s', 'server ready; k3s v1.34 gets no more security fixes', 'see "Upgrade k3s" in kubernetes.md'),
   ],
   [
     'the first k3s without that bug',

@@ -5,6 +5,8 @@ import type { VotingRole as _clusteros_v1_VotingRole, VotingRole__Output as _clu
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from '../../clusteros/v1/ServiceReport.ts';
 import type { DrainPhase as _clusteros_v1_DrainPhase, DrainPhase__Output as _clusteros_v1_DrainPhase__Output } from '../../clusteros/v1/DrainPhase.ts';
 import type { Facts as _clusteros_v1_Facts, Facts__Output as _clusteros_v1_Facts__Output } from '../../clusteros/v1/Facts.ts';
+import type { SupportEnd as _clusteros_v1_SupportEnd, SupportEnd__Output as _clusteros_v1_SupportEnd__Output } from '../../clusteros/v1/SupportEnd.ts';
+import type { NewerSource as _clusteros_v1_NewerSource, NewerSource__Output as _clusteros_v1_NewerSource__Output } from '../../clusteros/v1/NewerSource.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Member {
@@ -36,6 +38,8 @@ export interface Member {
   'bootId'?: (string);
   'site'?: (number);
   'facts'?: (_clusteros_v1_Facts | null);
+  'supportEnds'?: readonly (_clusteros_v1_SupportEnd)[];
+  'newerSources'?: readonly (_clusteros_v1_NewerSource)[];
 }
 
 export interface Member__Output {
@@ -67,4 +71,6 @@ export interface Member__Output {
   'bootId': (string);
   'site': (number);
   'facts': (_clusteros_v1_Facts__Output | null);
+  'supportEnds': (_clusteros_v1_SupportEnd__Output)[];
+  'newerSources': (_clusteros_v1_NewerSource__Output)[];
 }

@@ -1,0 +1,63 @@
+// Reads the control fields of packages, and compares their versions.
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { ask } from './apt.ts';
+
+/** A package's control fields by their names, such as `Version`. Has only the first line of each. */
+export type Fields = Readonly<Record<string, string | undefined>>;
+
+/** Parses paragraphs of deb822(5). */
+export const recordsFrom = (text: string): readonly Fields[] =>
+  text
+    .split('\n\n')
+    .map(each =>
+      Object.fromEntries([...each.matchAll(/^([\w-]+): (.*)$/gm)].map(([, name, value]) => [name, value])),
+    )
+    .filter(fields => fields.Package !== undefined);
+
+/** @param names of installed packages @throws ServiceError */
+export const installedRecords = async (host: Host, names: readonly string[]): Promise<readonly Fields[]> =>
+  names.length === 0 ? [] : recordsFrom(await ask(host, 'dpkg-query', '--status', ...names));
+
+/** @param targets as NAME=VERSION @throws ServiceError */
+export const offeredRecords = async (host: Host, targets: readonly string[]): Promise<readonly Fields[]> =>
+  targets.length === 0 ? [] : recordsFrom(await ask(host, 'apt-cache', 'show', ...targets));
+
+export interface Offer {
+  readonly name: string;
+  readonly version: string;
+  /** Such as `trixie-security`. Empty for a flat repository. */
+  readonly suite: string;
+  /** Whether it is a source package. */
+  readonly isSource: boolean;
+}
+
+/**
+ * Every version of these packages in the package lists.
+ * @param options for apt, which may select other lists than the machine's
+ * @throws ServiceError
+ */
+export async function offersOf(
+  host: Host,
+  names: readonly string[],
+  options: readonly string[] = [],
+): Promise<readonly Offer[]> {
+  if (names.length === 0) return [];
+  const table = await ask(host, 'apt-cache', ...options, 'madison', ...names);
+  return [...table.matchAll(/^ *(\S+) \| +(\S+) \| \S+ (?:([\w-]+)\/\S)?.*(Packages|Sources)$/gm)].map(
+    ([, name = '', version = '', suite = '', kind]) => ({
+      name,
+      version,
+      suite,
+      isSource: kind === 'Sources',
+    }),
+  );
+}
+
+/** Compares by deb-version(7). */
+export async function isOlder(host: Host, version: string, than: string): Promise<boolean> {
+  const { exitCode } = await host.run('dpkg', ['--compare-versions', version, 'lt', than], {
+    timeoutMs: commandTimeoutMs,
+  });
+  return exitCode === 0;
+}
