@@ -100,14 +100,23 @@ function askDebian(): string | undefined {
   }
 }
 
-function isCurrent(settings: Settings, debian: string | undefined): boolean {
+/** Builds a release if the checkout, the settings or Debian's packages have changed, or if a missing download is back. @throws BuildError */
+async function update(settings: Settings): Promise<void> {
+  const debian = askDebian();
   const stamp = join(settings.out, stampName);
   const [fingerprint, formerDebian] = existsSync(stamp) ? readFileSync(stamp, 'utf8').split('\n') : [];
-  if (fingerprint !== fingerprintOf(settings)) return false;
-  if (debian === undefined || debian === formerDebian)
-    return !missingIn(settings.out).some(({ url }) => answers(url));
-  console.log(`Debian now has ${debian}. The release has ${formerDebian}.`);
-  return false;
+  if (fingerprint !== fingerprintOf(settings)) return await build(settings, debian);
+  const hasDebianChanged = debian !== undefined && debian !== formerDebian;
+  if (hasDebianChanged) console.log(`Debian now has ${debian}. The release has ${formerDebian}.`);
+  else if (!missingIn(settings.out).some(({ url }) => answers(url))) return;
+  // The release of this checkout is still there, and a lab may need it to add a machine.
+  await build(settings, debian).catch(error => {
+    if (!(error instanceof BuildError)) throw error;
+    warn(
+      'The build failed, so this serves the former release, which may lack security fixes.',
+      'Fix the problem above, and run "make serve" again.',
+    );
+  });
 }
 
 /** Each build has a higher version than the one before it, and a lower one than the release that it leads to. */
@@ -174,8 +183,7 @@ await endWithBuildError(async () => {
   });
   if (!existsSync(key))
     console.log(`Created the signing key ${createKey(key)}. Keep it: the machines trust only this key.`);
-  const debian = askDebian();
-  if (!isCurrent(settings, debian)) await build(settings, debian);
+  await update(settings);
   for (const { name, url: from, loss } of missingIn(out))
     warn(`Cannot download ${name} from ${from},`, `so ${loss}. The next "make serve" tries again.`);
   if (await hasUfw(realHost()))

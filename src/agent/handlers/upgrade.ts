@@ -1,5 +1,6 @@
 // Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/operations/upgrade.
 import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
+import { copyLossText } from '../../integrations/drbd/kernels.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';
 
 import { controllerNode } from '../../integrations/slurm/plan/candidates.ts';
@@ -127,8 +128,8 @@ export function followSchedule(context: AdminContext): void {
       );
     triedAtMs = agent.nowMs;
     const plan = await planUpgrade(admin, { securityOnly: true });
-    const leftOut = plan.notes.filter(each => each.includes(leftOutText));
-    if (leftOut.length > 0) say(untilMs, `in the scheduled upgrade, ${leftOut.join('; ')}`);
+    const warnings = plan.notes.filter(each => each.includes(leftOutText) || each.includes(copyLossText));
+    if (warnings.length > 0) say(untilMs, `in the scheduled upgrade, ${warnings.join('; ')}`);
     if (plan.members.length > 0) await start(admin, plan, untilMs);
   };
   const check = () => {

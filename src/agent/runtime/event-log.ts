@@ -46,7 +46,10 @@ export const events = {
   'decision.refused': ['info', 'The cluster rejected a change that this node proposed as the leader.'],
   'upgrade.done': ['info', 'An upgrade has finished on all members.'],
   'upgrade.failed': ['error', 'An upgrade has stopped, because a member failed.'],
-  'upgrade.not-started': ['warn', 'A scheduled upgrade could not start.'],
+  'upgrade.not-started': [
+    'warn',
+    'A scheduled upgrade could not start, leaves something out, or has a risk.',
+  ],
   'home.moved': [
     'info',
     'A member has moved files into the shared folders; the message says where the originals are.',

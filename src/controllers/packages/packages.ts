@@ -5,6 +5,7 @@ import { dpkgMark } from '../../integrations/apt/apt.ts';
 import { Installer } from '../../integrations/apt/install.ts';
 import { useRelease } from '../../integrations/apt/release.ts';
 import { matchSources } from '../../integrations/apt/sources.ts';
+import { k3sBranchOf } from '../../integrations/k3s/view.ts';
 import { counted } from '../../model/counted.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { lacksPackages, namesFor, packagesShape, service, settingsIn } from '../../model/packages.ts';
@@ -88,10 +89,12 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
       if (last && !isNew && last.report.state === 'ready' && last.dpkg === dpkgBefore) return [last.report];
       if (isNew) retries = newBackoff();
       if (!retries.tryNow(wallMs()) && last) return [last.report];
-      // A retry keeps its error on display. The file is next to the settings, because cluster-os-install does not copy the data folder.
-      const installer = new Installer(host, `${configDir}/packages.json`, detail => {
+      // A retry keeps its error on display.
+      const onProgress = (detail: string) => {
         if (isNew) onReport({ ...base, state: 'starting', detail: oneLine(detail) });
-      });
+      };
+      // The file is next to the settings, because cluster-os-install does not copy the data folder.
+      const installer = new Installer(host, `${configDir}/packages.json`, onProgress, k3sBranchOf(view));
       let summary = '';
       const apply = async () => {
         if (!settings)

@@ -18,6 +18,7 @@ import {
   unattended,
 } from './apt.ts';
 import { partOf } from './guarded.ts';
+import { newestOffer } from './records.ts';
 
 /** Returns why the package list must not make these changes; empty if it may. Pure. */
 export function objectionTo(changes: readonly Change[], mayAddDriver = false): string {
@@ -77,9 +78,17 @@ type Owned = z.infer<typeof ownedShape>;
 export class Installer {
   readonly #host: Host;
   readonly #ownedFile: string;
+  readonly #branches: ReadonlyMap<string, string>;
   readonly #onProgress: (text: string) => void;
 
-  constructor(host: Host, ownedFile: string, onProgress: (text: string) => void) {
+  /** @param branches for a package that must match the other members', the start of its version, such as `1.36.` */
+  constructor(
+    host: Host,
+    ownedFile: string,
+    onProgress: (text: string) => void,
+    branches: Readonly<Record<string, string>> = {},
+  ) {
+    this.#branches = new Map(Object.entries(branches));
     this.#host = host;
     this.#ownedFile = ownedFile;
     this.#onProgress = onProgress;
@@ -128,6 +137,8 @@ export class Installer {
     this.#onProgress(`installing ${name}`);
     const changes = await planInstall(host, [name], isDriver);
     await requireRoom(host, changes);
+    const branch = this.#branches.get(name);
+    const version = branch && (await newestOffer(host, name, branch));
     const before = await this.#owned();
     const added = changes.filter(({ from }) => from === '').map(each => each.name);
     // Save first, because the power may fail while apt runs.
@@ -141,7 +152,7 @@ export class Installer {
           '--no-upgrade',
           ...flagsFor(isDriver),
           '-oAPT::Keep-Downloaded-Packages=false',
-          name,
+          version ? `${name}=${version}` : name,
         ]),
       );
     } finally {

@@ -1,6 +1,7 @@
 // Reads the control fields of packages, and compares their versions.
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { byVersion } from '../../model/shipped.ts';
 import { ask } from './apt.ts';
 
 /** A package's control fields by their names, such as `Version`. Has only the first line of each. */
@@ -52,6 +53,15 @@ export async function offersOf(
       isSource: kind === 'Sources',
     }),
   );
+}
+
+/** The newest version of a package that begins with `start`, such as `1.36.`; undefined if there is none. @throws ServiceError */
+export async function newestOffer(host: Host, name: string, start: string): Promise<string | undefined> {
+  const versions = (await offersOf(host, [name])).map(({ version }) => version);
+  return versions
+    .filter(each => each.startsWith(start))
+    .toSorted(byVersion)
+    .at(-1);
 }
 
 /** Compares by deb-version(7). */

@@ -87,6 +87,8 @@ export async function refreshOthers(host: Host): ReturnType<typeof refresh> {
 /** Like {@link refresh}, and also says whether the release's own server has failed. */
 export async function refreshAll(host: Host) {
   const [output, url] = [await refreshOutput(host), await releaseUrlOn(host)];
-  const isReleaseOff = output !== undefined && url !== undefined && output.includes(url);
+  // apt also names the sources that have answered.
+  const failures = output?.match(/^(Err:|E: ).*/gm) ?? [];
+  const isReleaseOff = url !== undefined && failures.some(line => line.includes(`${url}/apt`));
   return { problem: output === undefined ? undefined : aptError(output), isReleaseOff };
 }

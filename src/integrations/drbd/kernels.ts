@@ -8,6 +8,8 @@ import { byVersion } from '../../model/shipped.ts';
 const lastCheckedLinux = '7.3';
 const modinfoTimeoutS = 30;
 
+export const copyLossText = 'which cannot keep its copy of the shared folders';
+
 export const isUsableDrbd = (version: string): boolean => version.startsWith('8.4.');
 
 /** The version of the loaded module; undefined if it is not loaded. */
@@ -25,22 +27,21 @@ export async function drbdOf(host: Host, kernel?: string): Promise<string | unde
 /**
  * Warns if a member with a copy of the shared folders is about to boot a kernel that cannot keep it; empty if there is no such risk.
  * @param packages the names of those that an upgrade installs
- * @param waiting an installed kernel that the next boot takes; undefined if that is the running one
+ * @param kernels the running one, and the installed one that the next boot takes
  */
 export async function nextKernelWarning(
   host: Host,
   packages: readonly string[],
-  waiting: string | undefined,
+  { running, newest }: Readonly<Record<'running' | 'newest', string>>,
 ): Promise<string> {
-  const loss = 'which cannot keep its copy of the shared folders';
-  const version = waiting && (await drbdOf(host, waiting));
+  const version = newest === running ? undefined : await drbdOf(host, newest);
   if (version && !isUsableDrbd(version))
-    return `the kernel ${waiting} has DRBD ${version}, ${loss}: remove that kernel first`;
+    return `the kernel ${newest} has DRBD ${version}, ${copyLossText}: remove that kernel first`;
   // A package that is not downloaded yet shows only its version.
   const unchecked = packages
     .flatMap(name => /^linux-image-(?:unsigned-)?(\d+\.\d+)/.exec(name)?.[1] ?? [])
-    .find(linux => byVersion(linux, lastCheckedLinux) > 0);
+    .find(linux => byVersion(linux, lastCheckedLinux) > 0 && !running.startsWith(`${linux}.`));
   return unchecked
-    ? `Linux ${unchecked} may have DRBD 9, ${loss}: to be safe, hold the kernel with "apt-mark hold"`
+    ? `Linux ${unchecked} may have DRBD 9, ${copyLossText}: to be safe, hold the kernel with "apt-mark hold"`
     : '';
 }

@@ -53,6 +53,12 @@ export function readyServers(view: ClusterView): readonly ViewNode[] {
   return ready.map(({ member }) => member).toSorted((a, b) => rank(a) - rank(b) || byId(a, b));
 }
 
+/** Says which minor release a new member must install, because a newer one than that of a server could not join. Empty without servers. */
+export function k3sBranchOf(view: ClusterView): Readonly<Record<string, string>> {
+  const minors = holdersOf(view, roles.server).flatMap(({ member }) => versionOf(member)?.minor ?? []);
+  return minors.length === 0 ? {} : { 'clusteros-k3s': `1.${Math.min(...minors)}.` };
+}
+
 /** The role that an operator chose for a member; undefined if the choice is left to the leader. */
 export function wantedRole(view: ClusterView, member: ViewNode): K3sSettings['roles'][string] | undefined {
   return isDeparting(view, member) ? 'none' : settingsIn(view).roles[member.name];

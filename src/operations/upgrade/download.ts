@@ -18,7 +18,7 @@ import { deleteDownloads, removeOldKernels } from '../../integrations/apt/tidy.t
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import type { Upgrade } from '../../model/state/upgrade.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import { brokenRule, changesFor } from './plan.ts';
+import { brokenRule, changesFor, suits } from './plan.ts';
 import { kernelsOf, platformOf } from './survey.ts';
 
 export interface Due {
@@ -77,7 +77,8 @@ export async function dueOn(host: Host, name: string, upgrade: Upgrade): Promise
   const more = left.length > 3 ? ` and ${left.length - 3} more` : '';
   const note =
     left.length === 0 ? '' : `cannot download ${left.slice(0, 3).join(', ')}${more}: check the apt sources`;
-  if (left.some(each => partOf(each) === 'ClusterOS')) throw new Error(note);
+  if (left.some(each => partOf(each) === 'ClusterOS'))
+    throw new Error(`${note}, and that "make serve" runs if the cluster comes from it`);
   return { targets, changes: await planOf(host, targets), note };
 }
 
@@ -85,8 +86,10 @@ export async function dueOn(host: Host, name: string, upgrade: Upgrade): Promise
 async function lackedBy(host: Host, member: string, upgrade: Upgrade): Promise<readonly string[]> {
   const installed = await installedOn(host);
   const targets: string[] = [];
-  for (const { name, from, to } of changesFor(upgrade, member, await platformOf(host))) {
+  for (const frozen of changesFor(upgrade, member, await platformOf(host))) {
+    const { name, from, to } = frozen;
     const present = installed.get(name);
+    if (present && !suits(frozen, present.version)) continue;
     const isBehind = async (version: string) => version === from || (await isOlder(host, version, to));
     if (present ? !present.isHeld && (await isBehind(present.version)) : from === '')
       targets.push(`${name}=${to}`);

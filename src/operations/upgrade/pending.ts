@@ -2,27 +2,26 @@
 import type { Host } from '../../host/host.ts';
 import { type Change, simulate } from '../../integrations/apt/apt.ts';
 import { partOf } from '../../integrations/apt/guarded.ts';
-import { type Fields, installedRecords, offeredRecords, offersOf } from '../../integrations/apt/records.ts';
-import { versionFrom } from '../../integrations/k3s/versions.ts';
+import {
+  type Fields,
+  installedRecords,
+  newestOffer,
+  offeredRecords,
+} from '../../integrations/apt/records.ts';
 import { byVersion, controlFields } from '../../model/shipped.ts';
-import { brokenRule, changesK3sMinor } from './plan.ts';
+import { brokenRule, changesK3sMinor, k3sMinorOf } from './plan.ts';
 
 export const isOurs = (name: string): boolean => /^clusteros(-|$)/.test(name);
 export const targetOf = ({ name, to }: Change): string => `${name}=${to}`;
 
 const upgradable = (host: Host) => simulate(host, 'upgrade', '--with-new-pkgs');
-const minorOf = (version: string) => versionFrom(`v${version}`)?.minor ?? 0;
 
 /**
  * apt would take the newest k3s. Returns the change to the newest patch of the minor release that is `minorSteps` after the installed one;
  * undefined if there is none.
  */
 async function k3sStep(host: Host, change: Change, minorSteps: 0 | 1): Promise<Change | undefined> {
-  const to = (await offersOf(host, [change.name]))
-    .map(({ version }) => version)
-    .filter(version => minorOf(version) === minorOf(change.from) + minorSteps)
-    .toSorted(byVersion)
-    .at(-1);
+  const to = await newestOffer(host, change.name, `1.${k3sMinorOf(change.from) + minorSteps}.`);
   return to !== undefined && byVersion(to, change.from) > 0 ? { ...change, to } : undefined;
 }
 

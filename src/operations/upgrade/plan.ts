@@ -18,8 +18,40 @@ export const needsDrain = (name: string): boolean =>
 
 export const leftOutText = 'is left out';
 
-export const changesK3sMinor = ({ name, from, to }: Change): boolean =>
-  name === 'clusteros-k3s' && from !== '' && versionFrom(`v${from}`)?.minor !== versionFrom(`v${to}`)?.minor;
+/** @param version of the package clusteros-k3s */
+export const k3sMinorOf = (version: string): number => versionFrom(`v${version}`)?.minor ?? 0;
+const isK3sUpdate = ({ name, from }: Change) => name === 'clusteros-k3s' && from !== '';
+export const changesK3sMinor = (change: Change): boolean =>
+  isK3sUpdate(change) && k3sMinorOf(change.from) !== k3sMinorOf(change.to);
+
+/** Only the members with the oldest k3s take the next minor release, so that the others do not get further ahead. */
+function withoutK3sLead(surveys: ReadonlyMap<string, Survey>): ReadonlyMap<string, Survey> {
+  const steps = [...surveys.values()].flatMap(({ changes }) => changes.filter(changesK3sMinor));
+  const oldest = Math.min(...steps.map(({ from }) => k3sMinorOf(from)));
+  const isAhead = (change: Change) => changesK3sMinor(change) && k3sMinorOf(change.from) > oldest;
+  return new Map(
+    [...surveys].map(([member, survey]) => [
+      member,
+      { ...survey, changes: survey.changes.filter(each => !isAhead(each)) },
+    ]),
+  );
+}
+
+/** Members must get the same version of ClusterOS, and of each minor release of k3s. Returns why they would not; empty if they would. */
+function disagreementIn(changes: readonly Change[]): string {
+  const ours = changes.filter(({ name }) => name === 'clusteros' || name === 'clusteros-k3s');
+  const groups = Map.groupBy(ours, each => (isK3sUpdate(each) ? k3sMinorOf(each.to) : each.name));
+  for (const same of groups.values()) {
+    const versions = new Set(same.map(({ to }) => to));
+    if (versions.size > 1)
+      return `the members would get different versions of ${same[0]?.name} (${[...versions].join(', ')}): give them the same apt source`;
+  }
+  return '';
+}
+
+/** Whether a frozen change suits a member, which may have been offline. A step between other minor releases of k3s does not. */
+export const suits = (change: Change, installed: string): boolean =>
+  !isK3sUpdate(change) || [change.from, change.to].map(k3sMinorOf).includes(k3sMinorOf(installed));
 
 /** Returns the version rule that a change breaks; empty if there is none. */
 export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string {
@@ -37,15 +69,16 @@ export function brokenRule({ name, from, to }: Change, all: readonly Change[]): 
 }
 
 /**
- * @param surveys keyed by member name; a member without one is offline
+ * @param answers keyed by member name; a member without one is offline
  * @param failures why a member that is online has none, by name. It takes no part
  */
 export function planFrom(
   view: ClusterView,
   services: Services,
-  surveys: ReadonlyMap<string, Survey>,
+  answers: ReadonlyMap<string, Survey>,
   failures: ReadonlyMap<string, string> = new Map(),
 ) {
+  const surveys = withoutK3sLead(answers);
   const found = [...surveys].flatMap(([member, { changes, platform }]) =>
     changes.map(each => ({ ...each, platform, member })),
   );
@@ -56,16 +89,15 @@ export function planFrom(
       .find(Boolean);
     if (rule) return { refused: `cannot upgrade ${member}: ${rule}` };
   }
-  for (const name of ['clusteros', 'clusteros-k3s']) {
-    const versions = new Set(found.filter(each => each.name === name).map(({ to }) => to));
-    if (versions.size > 1)
-      return {
-        refused: `the members would get different versions of ${name} (${[...versions].join(', ')}): give them the same apt source`,
-      };
-  }
+  const disagreement = disagreementIn(found);
+  if (disagreement !== '') return { refused: disagreement };
   // The other members' k3s could get ahead of a server that is left out.
   const [failure] = failures.values();
   if (failure && (surveys.size === 0 || found.some(changesK3sMinor))) return { refused: failure };
+  const [partial] = [...surveys].flatMap(([member, { notes }]) =>
+    notes.filter(each => each.includes(leftOutText)).map(each => `${member}: ${each}`),
+  );
+  if (partial && found.some(changesK3sMinor)) return { refused: partial };
   const changes = [
     ...Map.groupBy(found, ({ name, from, to, platform }) => [name, from, to, platform].join(' ')).values(),
   ]

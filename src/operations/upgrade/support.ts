@@ -39,7 +39,10 @@ export async function refreshDebianLists(host: Host): Promise<string | undefined
   if (!(await needsDebianLists(host))) return undefined;
   await host.ensureFolder(debianLists, { mode: 0o755 });
   const error = await refresh(host, ...debianOptions);
-  return error && `${releaseFiles.debianSources}: ${error.message}`;
+  return (
+    error &&
+    `cannot ask Debian for fixes of our packages: put a mirror in ${releaseFiles.debianSources}, or delete that file (${error.message})`
+  );
 }
 
 /** @throws ServiceError */

@@ -68,27 +68,26 @@ export async function canBootOnce(host: Host): Promise<boolean> {
   );
 }
 
-/** What the weekly window installs. Our packages wait while their server is off, so that they do not hold back the distribution's. */
-async function securityChanges(host: Host, isReleaseOff: boolean) {
-  const updates = await securityUpdates(host);
-  const waiting = isReleaseOff ? updates.filter(({ name }) => isOurs(name)) : [];
-  const targets = updates.filter(each => !waiting.includes(each)).map(targetOf);
-  const names = waiting.map(({ name }) => name).join(', ');
+/** Our packages wait while their server is off, so that they do not hold back the distribution's. */
+function withoutOurs(updates: readonly Change[]) {
+  const names = updates
+    .map(({ name }) => name)
+    .filter(isOurs)
+    .join(', ');
   return {
-    changes: await simulate(host, 'install', '--no-remove', ...targets),
+    available: updates.filter(({ name }) => !isOurs(name)),
     note:
       names &&
-      `the security update of ${names} ${leftOutText}, because the server of the release does not answer: is "make serve" running?`,
+      `the update of ${names} ${leftOutText}, because the server of the release does not answer: is "make serve" running?`,
   };
 }
 
 async function copyWarning(host: Host, view: ClusterView, changes: readonly Change[]): Promise<string> {
   if (!storageMembers(view).some(({ id }) => id === view.self.id)) return '';
-  const { running, newest } = await kernelsOf(host);
   return await nextKernelWarning(
     host,
     changes.map(({ name }) => name),
-    newest === running ? undefined : newest,
+    await kernelsOf(host),
   );
 }
 
@@ -96,9 +95,12 @@ async function copyWarning(host: Host, view: ClusterView, changes: readonly Chan
 export async function survey(host: Host, view: ClusterView, isSecurityOnly: boolean): Promise<Survey> {
   const { problem: stale, isReleaseOff } = await refreshAll(host);
   const all = await pendingUpdates(host);
-  const { changes, note } = isSecurityOnly
-    ? await securityChanges(host, isReleaseOff)
-    : { changes: all, note: '' };
+  const wanted = isSecurityOnly ? await securityUpdates(host) : all;
+  const { available, note } = isReleaseOff ? withoutOurs(wanted) : { available: wanted, note: '' };
+  // apt adds what the security updates depend on.
+  const changes = isSecurityOnly
+    ? await simulate(host, 'install', '--no-remove', ...available.map(targetOf))
+    : available;
   const possible = await simulate(host, 'dist-upgrade');
   const k3s = await host.which('k3s');
   const isRisky = changes.some(({ name }) => partOf(name) === 'the kernel') && !(await canBootOnce(host));
@@ -131,22 +133,23 @@ async function listsMark(host: Host): Promise<string> {
   return mark;
 }
 
-const nothingFound = { securityUpdates: 0, packages: [], newerSources: [], error: '' };
-
-/** Asks apt and dpkg. Never rejects. @param hasLists whether apt has any package lists */
+/** Asks dpkg and apt. A question that fails does not hide the other answers. @param hasLists whether apt has any package lists */
 async function inspect(host: Host, hasLists: boolean) {
-  try {
-    const packages = await ourPackages(host);
-    if (!hasLists) return { ...nothingFound, packages };
-    const [updates, newerSources] = [await securityUpdates(host), await newerSourcesOf(host, packages)];
-    return { securityUpdates: updates.length, packages, newerSources, error: '' };
-  } catch (error) {
-    return { ...nothingFound, error: messageOf(error) };
-  }
+  const errors: string[] = [];
+  const nothing = (error: unknown) => {
+    errors.push(messageOf(error));
+    return [];
+  };
+  const packages = await ourPackages(host).catch(nothing);
+  const updates = hasLists ? await securityUpdates(host).catch(nothing) : [];
+  const newerSources = hasLists ? await newerSourcesOf(host, packages).catch(nothing) : [];
+  return { securityUpdates: updates.length, packages, newerSources, error: errors[0] ?? '' };
 }
 
 /** Reports pending security updates, a needed reboot, and our packages that get no fixes. Runs apt only if something has changed. */
-export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promise<boolean>): RoleGroup {
+export function updatesGroup(
+  isManaged: (host: Host, view: ClusterView) => Promise<boolean>,
+): RoleGroup & { notes(): readonly string[] } {
   const base = {
     service,
     role: upgradeRoles.updates,
@@ -158,12 +161,15 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
   let refreshAtMs: number | undefined;
   let refreshErrors: readonly string[] = [];
   let debianSources: string | undefined;
+  let debianProblem: string | undefined;
   let inspectedMark = '';
-  let found: Awaited<ReturnType<typeof inspect>> = nothingFound;
+  let found: Awaited<ReturnType<typeof inspect>> | undefined;
   return {
     name: upgradeRoles.updates,
     isBackground: true,
     restMs: () => 30_000,
+    /** For the plan of an upgrade, to which `status` sends the operator. */
+    notes: () => (debianProblem === undefined ? [] : [debianProblem]),
     async pass(host, view): Promise<readonly ServiceReport[]> {
       if (!(await isManaged(host, view))) return [];
       for (const [path, text] of Object.entries(guardFiles))
@@ -176,13 +182,13 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
       const isEdited = formerSources !== undefined && formerSources !== debianSources;
       if (view.wallMs >= refreshAtMs || isEdited) {
         refreshAtMs = view.wallMs + refreshIntervalMs;
-        const [own, debian] = [await refreshOthers(host), await refreshDebianLists(host)];
-        const error = own?.message ?? debian;
+        debianProblem = await refreshDebianLists(host);
+        const error = (await refreshOthers(host))?.message ?? debianProblem;
         refreshErrors = error ? [error, ...refreshErrors].slice(0, 3) : [];
       }
       const indexes = await listsMark(host);
       const mark = `${indexes}${await dpkgMark(host)}`;
-      if (mark !== inspectedMark) found = await inspect(host, indexes !== '');
+      if (!found || mark !== inspectedMark) found = await inspect(host, indexes !== '');
       inspectedMark = mark;
       // Three failures in a row take a day.
       const detail = oneLine(found.error || (refreshErrors[2] ?? ''));

@@ -16,6 +16,7 @@ const isManaged = async (host: Host, view: ClusterView) =>
 
 export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | 'wallMs' | 'view'>) {
   const steps = new MemberSteps(context);
+  const updates = updatesGroup(isManaged);
   const cleanUp = async (host: Host) => {
     await steps.end(host);
     for (const path of Object.keys(guardFiles)) await host.removeFile(path);
@@ -29,10 +30,11 @@ export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | '
       async 'upgrade.survey'(host, { securityOnly }) {
         const view = await context.view();
         if (!(await isManaged(host, view))) throw new Error('upgrades need systemd and apt');
-        return await survey(host, view, securityOnly);
+        const found = await survey(host, view, securityOnly);
+        return { ...found, notes: [...found.notes, ...updates.notes()] };
       },
     },
-    roleGroups: [updatesGroup(isManaged), steps],
+    roleGroups: [updates, steps],
   } satisfies Controller;
 }
 

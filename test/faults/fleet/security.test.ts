@@ -72,7 +72,7 @@ step('a release with a security fix is in status, and waits while its server is 
     () => '',
     async () => {
       const plan = await securityPlan();
-      assert.match(plan, /security update of clusteros is left out, because the server of the release/);
+      assert.match(plan, /update of clusteros is left out, because the server of the release/);
       assert.match(plan, /no updates to install/);
     },
   );

@@ -90,6 +90,8 @@ step('"make serve" creates a key and builds once, and only serves the second tim
 step('"make serve" builds again after Debian has fixed SLURM', async () => {
   const stamp = join(clone, 'dist/served/.built-from');
   writeFileSync(stamp, readFileSync(stamp, 'utf8').replace(/slurm-wlm [^,]+/, 'slurm-wlm 24.11.5-4'));
+  const failed = await makeServe([], [`ADDRESS=${world.a.ip}`, 'SLURM_CACHE=/dev/null']);
+  assert.match(failed, /serves the former release/);
   const { built } = await buildAndServe();
   assert.match(built, /Debian now has slurm-wlm .*The release has slurm-wlm 24.11.5-4,.*Building/s);
   assert.doesNotMatch(await makeServe([], [`ADDRESS=${world.a.ip}`]), /Building|Cannot ask/);

@@ -1,11 +1,20 @@
 // Tests what counts as a security update, and what a member says about software that lacks fixes. faults/fleet/security.test.ts uses real apt.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextKernelWarning } from '../../../src/integrations/drbd/kernels.ts';
+import { Installer } from '../../../src/integrations/apt/install.ts';
+import { sourceText } from '../../../src/integrations/apt/release.ts';
+import { k3sBranchOf } from '../../../src/integrations/k3s/view.ts';
 import { mungeFault } from '../../../src/integrations/slurm/vulnerabilities.ts';
+import { releaseFiles } from '../../../src/model/install-line.ts';
+import type { Survey } from '../../../src/model/upgrade.ts';
+import type { ClusterView } from '../../../src/model/view.ts';
 import { pendingUpdates, securityUpdates, targetOf } from '../../../src/operations/upgrade/pending.ts';
+import { planFrom, suits } from '../../../src/operations/upgrade/plan.ts';
 import { newerSourcesOf, supportEndsIn } from '../../../src/operations/upgrade/support.ts';
+import { survey } from '../../../src/operations/upgrade/survey.ts';
 import { planSoftware } from '../../../src/setup/software.ts';
+import { clusterView, storageOn, viewNode } from '../integrations/views.ts';
+import { Cluster, services } from './deciding-cluster.ts';
 import { MemoryHost } from './memory-host.ts';
 
 /** A machine whose apt offers these updates, each as `NAME FROM TO [SUITE]`. @param levels the security level of each version */
@@ -29,6 +38,16 @@ function hostWith(updates: readonly string[], { levels = {} as Record<string, st
 }
 const securityTargets = async (...args: Parameters<typeof hostWith>) =>
   (await securityUpdates(hostWith(...args))).map(targetOf);
+
+const self = { id: 'a', name: 'a', ip: '100.64.0.1' };
+
+/** Like {@link hostWith}, with all that a survey runs. */
+async function surveyed(updates: readonly string[]) {
+  const host = hostWith(updates);
+  await host.ensureFolder('/run', { mode: 0o755 });
+  host.programs.set('dpkg', () => ({ stdout: 'amd64\n' }));
+  return host;
+}
 
 test('an update of ours counts as a security update, unless its security level is the same', async () => {
   const levels = { '0.3.0': '2', '0.3.1': '2', '0.3.2': '3' };
@@ -62,6 +81,20 @@ test('a security update stays in the release of k3s and of SLURM, and an upgrade
   assert.deepEqual(await securityTargets(['clusteros-slurm 24.11.5 26.05.5', 'vim 1 2 trixie-security']), [
     'vim=2',
   ]);
+});
+
+test("a new member installs the servers' minor release of k3s", async () => {
+  const offers = ['1.37.2', '1.35.10'].map(
+    each => `clusteros-k3s | ${each} | http://x/apt stable/main amd64 Packages\n`,
+  );
+  const host = await surveyed([]);
+  host.programs.set('apt-get', () => ({ stdout: 'Inst clusteros-k3s (1.37.2 stable [amd64])\n' }));
+  host.programs.set('apt-cache', () => ({ stdout: offers.join('') }));
+  const nodes = [viewNode({ id: 'b', facts: { versions: { k3s: 'v1.35.9+k3s1' } } })];
+  const assignments = [{ service: 'k3s', role: 'server', node: 'b', token: 1 }] as ClusterView['assignments'];
+  const branches = k3sBranchOf(clusterView({ self, nodes, assignments }));
+  await new Installer(host, '/run/owned.json', () => {}, branches).match(['clusteros-k3s']);
+  assert.match(host.commands.join('\n'), /apt-get .* install .* clusteros-k3s=1\.35\.10$/m);
 });
 
 test('a package is past its support on the day after the last one', () => {
@@ -138,21 +171,65 @@ test('the setup updates a faulty munge, or says that the distribution has no fix
   assert.match(await planFor('', faulty), /^munge\nmunge 0.5.15-2 .* package lists have no fix/);
 });
 
-test('a kernel that has DRBD 9, or may have it, gets a warning', async () => {
-  const host = new MemoryHost();
-  await host.ensureFolder('/run', { mode: 0o755 });
-  host.programs.set('systemd-run', args => {
-    const [, output = ''] = /StandardOutput=append:(\S+)/.exec(args.join(' ')) ?? [];
-    host.put(output, args.includes('7.3.9-amd64') ? '9.3.3\n' : '8.4.11\n');
-    return {};
-  });
-  assert.equal(
-    await nextKernelWarning(host, ['linux-image-amd64', 'linux-image-7.3.11-amd64'], '6.12.1-amd64'),
-    '',
+test("the plan warns before a copy's machine gets a kernel that has DRBD 9, or may have it", async () => {
+  const notesFor = async (
+    storage: ClusterView['storage'],
+    update: string,
+    ...installed: readonly string[]
+  ) => {
+    const host = await surveyed([`${update} 1 2`]);
+    host.put('/proc/sys/kernel/osrelease', '7.5.1-amd64\n');
+    for (const kernel of ['7.5.1-amd64', ...installed]) host.put(`/boot/vmlinuz-${kernel}`, '');
+    await host.ensureFolder('/boot', { mode: 0o755 });
+    host.programs.set('systemd-run', args => {
+      const [, output = ''] = /StandardOutput=append:(\S+)/.exec(args.join(' ')) ?? [];
+      host.put(output, args.includes('7.5.9-amd64') ? '9.3.3\n' : '8.4.11\n');
+      return {};
+    });
+    const { notes } = await survey(
+      host,
+      clusterView({ self, nodes: [viewNode({ id: 'a' })], storage }),
+      false,
+    );
+    return notes.filter(each => each.includes('DRBD')).join();
+  };
+  const [own, others] = [storageOn('a', 'b'), storageOn('b', 'c')];
+  assert.match(await notesFor(own, 'linux-image-7.10.0-amd64'), /^Linux 7.10 may have DRBD 9/);
+  assert.match(await notesFor(own, 'vim', '7.5.9-amd64'), /^the kernel 7.5.9-amd64 has DRBD 9.3.3/);
+  assert.equal(await notesFor(own, 'linux-image-7.5.3-amd64', '7.5.2-amd64'), '');
+  assert.equal(await notesFor(others, 'linux-image-7.10.0-amd64'), '');
+});
+
+test('our packages wait while their own server is off, and not for another dead source', async () => {
+  const planWith = async (dead: string) => {
+    const host = await surveyed(['clusteros 1 2', 'vim 1 2']);
+    host.put(releaseFiles.source, sourceText('http://lab/apt', 'stable', 'key'));
+    const stderr = `Hit:1 http://lab/apt stable InRelease\nE: Failed to fetch ${dead}/InRelease  Connection refused\n`;
+    host.programs.set('timeout', () => ({ exitCode: 100, stderr }));
+    return (await survey(host, clusterView({ self, nodes: [] }), false)).changes.map(({ name }) => name);
+  };
+  assert.deepEqual(await planWith('http://other'), ['clusteros', 'vim']);
+  assert.deepEqual(await planWith('http://lab/apt'), ['vim']);
+});
+
+test('members with different minor releases of k3s get their patches, and only the oldest takes a step', () => {
+  const k3s = (from: string, to: string) => ({ name: 'clusteros-k3s', from, to });
+  const planFor = (...all: readonly ReturnType<typeof k3s>[]) => {
+    const surveys = all.map(
+      (change, at) =>
+        [`m${at}`, { platform: '', changes: [change], heldBack: [], needsReboot: false, notes: [] }] as [
+          string,
+          Survey,
+        ],
+    );
+    const plan = planFrom(new Cluster().view, services, new Map(surveys));
+    return plan.refused ?? plan.changes.map(({ to }) => to);
+  };
+  assert.deepEqual(planFor(k3s('1.35.9', '1.35.10'), k3s('1.37.1', '1.37.2')), ['1.35.10', '1.37.2']);
+  assert.deepEqual(planFor(k3s('1.35.9', '1.36.6'), k3s('1.36.6', '1.37.2')), ['1.36.6']);
+  assert.match(String(planFor(k3s('1.35.9', '1.35.10'), k3s('1.35.9', '1.35.11'))), /different versions/);
+  assert.deepEqual(
+    ['1.35.9', '1.36.2'].map(installed => suits(k3s('1.36.5', '1.36.6'), installed)),
+    [false, true],
   );
-  assert.match(
-    await nextKernelWarning(host, ['linux-image-7.10.0-5-generic'], undefined),
-    /^Linux 7.10 may have DRBD 9/,
-  );
-  assert.match(await nextKernelWarning(host, [], '7.3.9-amd64'), /^the kernel 7.3.9-amd64 has DRBD 9.3.3/);
 });
