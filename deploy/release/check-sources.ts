@@ -2,7 +2,7 @@
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { byVersion, type ShippedPart, shippedParts } from '../../src/model/shipped.ts';
+import { byVersion, shippedParts, upstreamSlurm, type WatchedPart } from '../../src/model/shipped.ts';
 import { BuildError, endWithBuildError, run } from '../package/tools.ts';
 import { debianSourceVersions } from './debian.ts';
 import { curl } from './downloads.ts';
@@ -10,8 +10,18 @@ import { curl } from './downloads.ts';
 /** The time that we need for a move to another branch, and that labs need to follow it. */
 const noticeMs = 90 * 86_400_000;
 
+const watchedParts = [...shippedParts, upstreamSlurm];
+
+/** Finds the releases in the output of `git ls-remote`, without the release candidates. Pure. */
+export function versionsInTags(tags: string): readonly string[] {
+  const usual = tags.match(/(?<=refs\/tags\/v)[\d.]+(\+\w+)?$/gm) ?? [];
+  // SLURM 26.05.5 has the tag slurm-26-05-5-1.
+  const ofSlurm = tags.match(/(?<=refs\/tags\/slurm-)\d+-\d+-\d+(?=-\d+$)/gm) ?? [];
+  return [...usual, ...ofSlurm.map(each => each.replaceAll('-', '.'))];
+}
+
 /** Returns the versions that the source of a part has. @throws Error */
-function versionsOf({ source }: ShippedPart, work: string): readonly string[] {
+function versionsOf({ source }: WatchedPart, work: string): readonly string[] {
   switch (source.kind) {
     case 'debian':
       return Object.values(debianSourceVersions([source.name], work));
@@ -19,11 +29,10 @@ function versionsOf({ source }: ShippedPart, work: string): readonly string[] {
       return JSON.parse(run('npm', ['view', source.name, 'versions', '--json']));
     case 'pypi':
       return [JSON.parse(curl(`https://pypi.org/pypi/${source.name}/json`)).info.version];
-    case 'github': {
-      const tags = run('git', ['ls-remote', '--tags', '--refs', `https://github.com/${source.name}`]);
-      // This leaves out the release candidates.
-      return tags.match(/(?<=refs\/tags\/v)[\d.]+(\+\w+)?$/gm) ?? [];
-    }
+    case 'github':
+      return versionsInTags(
+        run('git', ['ls-remote', '--tags', '--refs', `https://github.com/${source.name}`]),
+      );
   }
 }
 
@@ -33,9 +42,9 @@ function versionsOf({ source }: ShippedPart, work: string): readonly string[] {
  * @param all the whole table, which may have other branches of the same part
  */
 export function findingsFor(
-  part: ShippedPart,
+  part: WatchedPart,
   versions: readonly string[],
-  all: readonly ShippedPart[],
+  all: readonly WatchedPart[],
   nowMs: number,
 ): readonly string[] {
   const { name, version, branch, supportEnds, source } = part;
@@ -58,10 +67,10 @@ if (import.meta.main)
   await endWithBuildError(async () => {
     using work = mkdtempDisposableSync(join(tmpdir(), 'clusteros-sources-'));
     let failures = 0;
-    for (const part of shippedParts) {
+    for (const part of watchedParts) {
       // One source that is down must not hide the others.
       const findings = await Promise.try(versionsOf, part, work.path).then(
-        versions => findingsFor(part, versions, shippedParts, Date.now()),
+        versions => findingsFor(part, versions, watchedParts, Date.now()),
         error => [`cannot ask its source: ${error.message}`],
       );
       console.log(`${part.name} ${part.version}: ${findings.join('; ') || 'up to date'}`);
@@ -69,6 +78,6 @@ if (import.meta.main)
     }
     if (failures > 0)
       throw new BuildError(
-        `${failures} of ${shippedParts.length} parts need attention\nhint: read their changes, update src/model/shipped.ts, and make a release`,
+        `${failures} of ${watchedParts.length} parts need attention\nhint: read their changes, update src/model/shipped.ts, and make a release`,
       );
   });

@@ -75,6 +75,17 @@ export const shipped = {
 
 export const shippedParts: readonly ShippedPart[] = Object.values(shipped).flat();
 
+/** A source that the daily check watches. */
+export type WatchedPart = Omit<ShippedPart, 'package'>;
+
+/** SLURM's makers fix faults that Debian's source keeps. This is the last release whose notes we have read for them (decision 0023). */
+export const upstreamSlurm: WatchedPart = {
+  name: 'release notes of SLURM',
+  version: '26.05.5',
+  source: { kind: 'github', name: 'SchedMD/slurm' },
+  branch: '26.05',
+};
+
 /** The control fields (deb-control(5)) in which our packages tell the agent about their security. */
 export const controlFields = {
   /** As {@link ShippedPart.supportEnds}. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ownSecurityLevel } from '../../../deploy/package/security-fields.ts';
 import { apptainerPackage, apptainerSha256 } from '../../../deploy/release/apptainer.ts';
-import { findingsFor } from '../../../deploy/release/check-sources.ts';
+import { findingsFor, versionsInTags } from '../../../deploy/release/check-sources.ts';
 import { recipeDigest, revision } from '../../../deploy/slurm/sources.ts';
 import { type ShippedPart, shipped } from '../../../src/model/shipped.ts';
 import { missingFor } from '../../harness/lab/requirements.ts';
@@ -94,6 +94,14 @@ test('the daily check reports a newer version, a new branch, and an end of suppo
   assert.equal(findings('2027-08-01').length, 2);
   assert.deepEqual(findingsFor(shipped.node, [shipped.node.version, '99.0.0'], [shipped.node], 0), []);
   assert.deepEqual(findingsFor(shipped.uv, [], [shipped.uv], 0), ['uv lists no such version']);
+});
+
+test('the daily check reads the tags of releases, and not those of release candidates', () => {
+  const tags = 'v1.5.4 v1.6.0-rc.1 v1.37.2+k3s1 v1.37.3-rc1+k3s1 slurm-26-05-5-1 slurm-26-11-0-0rc1'.split(
+    ' ',
+  );
+  const output = tags.map(tag => `0a1b2c\trefs/tags/${tag}\n`).join('');
+  assert.deepEqual(versionsInTags(output), ['1.5.4', '1.37.2+k3s1', '26.05.5']);
 });
 
 test('only a security entry in the changelog raises the security level of our own code', () => {
