@@ -11,14 +11,14 @@ import { BuildError, requirePrograms, run } from './tools.ts';
 const { version } = shipped.uv;
 const wheels = {
   amd64: {
-    folder: '3c/02/3b4eb5ec9e7fa1dc7d195a09e46dbc828ba671f728d7fe257ae6ec77c7b5',
+    folder: '82/2e/71128f4d8235d7d82560f0c9ab305f26880a2122e4402f464dff7aae14f1',
     platform: 'manylinux2014_x86_64.manylinux_2_17_x86_64',
-    sha256: '58264a947daa2a6da71cd7d63542c0cb3369e70aec905fa13d936d7c67c93b28',
+    sha256: 'db600d1278ae358b79cad74f956e1e147a9d234303dbf67c2749bb9f0446bb66',
   },
   arm64: {
-    folder: '1f/c5/10ce0dbd6da22cd6863ecdb9447377e14309719fd802fd7a9b042278ff46',
+    folder: 'c0/6d/7b67b9def9b7f3fa40141c2fba461f33e88d3c55f0be90e55c77386b201d',
     platform: 'manylinux_2_28_aarch64',
-    sha256: '7f8d136d62775710dbcf4b00b784ffbee59151d6f6a68e5dc832505290fb4086',
+    sha256: '48006965143d897c13ea391911db5611305bddbfb87cd3703ee5ffe72515a471',
   },
 } as const;
 

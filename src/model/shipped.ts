@@ -70,7 +70,7 @@ export const shipped = {
     version: '1.5.4',
     source: { kind: 'github', name: 'apptainer/apptainer' },
   },
-  uv: { name: 'uv', package: 'clusteros-uv', version: '0.13.15', source: { kind: 'pypi', name: 'uv' } },
+  uv: { name: 'uv', package: 'clusteros-uv', version: '0.14.0', source: { kind: 'pypi', name: 'uv' } },
 } as const satisfies Record<string, ShippedPart | readonly ShippedPart[]>;
 
 export const shippedParts: readonly ShippedPart[] = Object.values(shipped).flat();
