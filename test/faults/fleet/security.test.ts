@@ -1,19 +1,22 @@
 // Follows security fixes from a release, and from Debian, to a cluster that nobody looks after.
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
+import { ownArchitecture } from '../../../deploy/package/architectures.ts';
 import { k3sPackage } from '../../../deploy/release/packages.ts';
 import { releaseFiles } from '../../../src/model/install-line.ts';
 import { shipped } from '../../../src/model/shipped.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { restartHalted } from '../../harness/cluster/steady-load.ts';
 import { startWebhook } from '../../harness/cluster/webhook.ts';
 import { must } from '../../harness/command.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
+import { assertJobOnAll, startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
 import { copyCheckout } from '../../harness/release/next-version.ts';
 import { missingForFleet, versionsOf } from '../../harness/release/site.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForFleet());
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
@@ -91,6 +94,47 @@ step('the weekly window installs it while a job runs on every member', async () 
   assert.match(await asRoot(a, `scontrol show job ${job}`), /JobState=RUNNING.*Restarts=0/s);
   await asRoot(a, `scancel ${job}; clusterctl upgrade --schedule off --yes`);
   await untilOutput(a, 'clusterctl status | grep -c "security update"', /^0/);
+});
+
+/** Publishes the SLURM of the release again, with a higher version. That saves a second compilation. */
+function publishFixedSlurm(): void {
+  const { site } = world;
+  const [released = ''] = globSync(join(site.folder, 'release/apt/pool/clusteros-slurm_*'));
+  const files = join(site.folder, 'slurm');
+  must('dpkg-deb', ['--raw-extract', released, files]);
+  must('sed', ['-i', 's/^Version: .*/&.1/', join(files, 'DEBIAN/control')]);
+  const fixed = join(site.folder, `clusteros-slurm_fixed_${ownArchitecture}.deb`);
+  must('dpkg-deb', ['-Zzstd', '--build', files, fixed]);
+  for (const mirror of ['debian', 'bookworm']) site.publish(mirror, [fixed]);
+}
+
+step('a fix of our SLURM is a security update, and lets a running job end first', async () => {
+  const { a, lab } = world;
+  const [former] = await versionsOf([a], 'clusteros-slurm');
+  publishFixedSlurm();
+  await asRoot(a, 'apt-get update');
+  await untilStatus(a, /^updates +ok +1 security update pending on node-a/m);
+  const work = 'until [ -e /root/may-end ]; do sleep 1; done; echo finished';
+  await asRoot(a, `sbatch --nodelist=node-a --no-requeue --output=/root/result --wrap '${work}'`);
+  await untilOutput(a, 'squeue -h -o %T', /RUNNING/);
+  const halted = new Set<Host>();
+  const onHalt = async (host: Host) => halted.add(host);
+  let isOver = false;
+  const firmware = restartHalted(lab, members, onHalt, () => isOver);
+  try {
+    await asRoot(a, 'clusterctl upgrade --security --yes --no-wait');
+    await untilOutput(a, 'sinfo -h -n node-a -o %T', /draining/);
+    assert.deepEqual(await versionsOf([a], 'clusteros-slurm'), [former]);
+    await asRoot(a, 'touch may-end');
+    await waitFor(() => halted.size === members.length, { what: 'all reboots', timeoutMs: 900_000 });
+  } finally {
+    isOver = true;
+    await firmware;
+  }
+  await untilOutput(a, 'clusterctl upgrade status', /Upgrade done: 3 of 3/);
+  assert.equal(a.readFile('/root/result'), 'finished\n');
+  assert.deepEqual(await versionsOf(members, 'clusteros-slurm'), Array(3).fill(`${former}.1`));
+  await assertJobOnAll(a);
 });
 
 step(
