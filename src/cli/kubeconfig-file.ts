@@ -62,7 +62,8 @@ export async function mergeKubeconfig(
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   // Resolve symbolic links so that the target is replaced, not the link.
   const file = content ? await realpath(path) : path;
-  const [next, before] = [`${file}.new`, `${path}.before`];
+  const next = `${file}.new`;
+  const before = `${path}.before`;
   // Replace the file atomically, because an interrupted write would lose the credentials for all clusters.
   await rm(next, { force: true });
   await writeFile(next, stringify(merged), { mode: 0o600, flag: 'wx', flush: true });

@@ -170,7 +170,8 @@ export class Verb extends Command {
   #commonFlags(): CommonFlags {
     let program: Command = this;
     while (program.parent) program = program.parent;
-    const [before, after] = [program.opts<CommonFlags>(), this.opts<CommonFlags>()];
+    const before = program.opts<CommonFlags>();
+    const after = this.opts<CommonFlags>();
     return { ...before, ...after, headers: before.headers !== false && after.headers !== false };
   }
 }

@@ -19,7 +19,7 @@ export async function entriesOf(
   });
   // Exit code 2: some names were not found.
   if (exitCode !== 0 && exitCode !== 2)
-    throw new ServiceError('unexpected', false, `"getent ${database}" failed: ${stderr}`);
+    throw new ServiceError('unexpected', `"getent ${database}" failed: ${stderr}`);
   return stdout.split('\n').map(line => line.split(':'));
 }
 

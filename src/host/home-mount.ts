@@ -38,7 +38,6 @@ export async function spaceInHome(host: Host): Promise<Space> {
   if (exitCode !== 0)
     throw new ServiceError(
       'home-unavailable',
-      false,
       `${sharedFolder} is not responding, so programs that use it will hang: check the machines that store the shared folders`,
     );
   const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);

@@ -2,7 +2,9 @@
 import { closeSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';
 
-const [int, size, pointer] = ['int32', 'uint64', 'pointer'] as const;
+const int = 'int32';
+const size = 'uint64';
+const pointer = 'pointer';
 const definitions = {
   __errno_location: { return: pointer },
   pipe2: { arguments: [pointer, int], return: int },
@@ -92,8 +94,10 @@ export interface Spawned {
  */
 export function spawn(argv: readonly string[], env: readonly string[]): Spawned {
   const { c, attributes } = libc();
-  const [actions, numbers] = [Buffer.alloc(opaqueBytes), new Int32Array(2)];
-  const [ours, theirs]: [number[], number[]] = [[], []];
+  const actions = Buffer.alloc(opaqueBytes);
+  const numbers = new Int32Array(2);
+  const ours: number[] = [];
+  const theirs: number[] = [];
   c.posix_spawn_file_actions_init(actions);
   try {
     for (const target of [0, 1, 2]) {
@@ -158,7 +162,8 @@ export function roundTripOf(fd: number): number | undefined {
 /** Copies an extended attribute (xattr(7)) of up to 4 KiB. Does nothing if `from`, or its file system, has none. @throws Error with a code */
 export function copyAttribute(from: Buffer, to: Buffer, name: string): void {
   const terminated = (text: Buffer) => Buffer.concat([text, Buffer.alloc(1)]);
-  const [key, value] = [terminated(Buffer.from(name)), Buffer.alloc(4096)];
+  const key = terminated(Buffer.from(name));
+  const value = Buffer.alloc(4096);
   const length = libc().c.getxattr(terminated(from), key, value, BigInt(value.length));
   if (length < 0) {
     const error = systemError('getxattr');

@@ -54,7 +54,7 @@ async function statOf(host: Host, paths: readonly string[]): Promise<ReadonlyMap
   );
   const problem = stderr.split('\n').find(line => line !== '' && !line.endsWith('No such file or directory'));
   if (exitCode !== 0 && problem !== undefined)
-    throw new ServiceError('home-unavailable', false, `cannot read the home folders: ${problem}`);
+    throw new ServiceError('home-unavailable', `cannot read the home folders: ${problem}`);
   return new Map(
     stdout
       .split('\0')

@@ -46,7 +46,8 @@ function keeping<T extends { readonly length: number; slice(): T }>(
   const kept = new Map<string, { readonly version: string; readonly value: T }>();
   return async (path: string): Promise<T | undefined> => {
     if (isOfKernel(path)) return await read(path);
-    const [stats, known] = [await statsOf(path), kept.get(path)];
+    const stats = await statsOf(path);
+    const known = kept.get(path);
     if (stats && known?.version === versionIn(stats)) return known.value.slice();
     kept.delete(path);
     if (!stats) return undefined;

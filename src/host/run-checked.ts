@@ -9,10 +9,7 @@ const timeoutMs = 90_000;
 export async function runChecked(host: Host, program: string, ...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await host.run(program, args, { timeoutMs });
   if (exitCode === 0) return stdout;
-  throw new ServiceError(
-    'unexpected',
-    false,
-    `"${program} ${args.slice(0, 2).join(' ')}" failed: ${stderr}`,
-    true,
-  );
+  throw new ServiceError('unexpected', `"${program} ${args.slice(0, 2).join(' ')}" failed: ${stderr}`, {
+    hasWaited: true,
+  });
 }

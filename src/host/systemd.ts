@@ -30,7 +30,9 @@ export async function systemctl(host: Host, ...args: readonly string[]): Promise
     timeoutMs: systemdReloadTimeoutMs,
   });
   if (exitCode === 0) return stdout;
-  throw new ServiceError('unit-failed', false, `"systemctl ${args.join(' ')}" failed: ${stderr}`, true);
+  throw new ServiceError('unit-failed', `"systemctl ${args.join(' ')}" failed: ${stderr}`, {
+    hasWaited: true,
+  });
 }
 
 export type Command = readonly [program: string, ...args: string[]];
@@ -82,7 +84,7 @@ export function runInUnit(
 export async function startTask(host: Host, command: readonly string[], unit: TransientUnit): Promise<void> {
   const { exitCode, stderr } = await runInUnit(host, command, unit);
   if (exitCode !== 0)
-    throw new ServiceError('unit-failed', false, `cannot start ${unit.unit}: ${stderr}`, true);
+    throw new ServiceError('unit-failed', `cannot start ${unit.unit}: ${stderr}`, { hasWaited: true });
 }
 
 /**
@@ -157,7 +159,7 @@ export async function runUnconfined(
 ): Promise<void> {
   const output = await failureUnconfined(host, command, systemdReloadTimeoutMs / 1000, undefined, more);
   if (output !== undefined)
-    throw new ServiceError('unexpected', false, `"${command.join(' ')}" failed: ${output}`, true);
+    throw new ServiceError('unexpected', `"${command.join(' ')}" failed: ${output}`, { hasWaited: true });
 }
 
 /** Writes to a file in /sys, which the agent's sandbox makes read-only. @throws ServiceError */
@@ -171,7 +173,7 @@ export async function setKernelParameter(host: Host, file: string, value: string
     input,
   );
   if (output !== undefined)
-    throw new ServiceError('unexpected', false, `cannot set ${file}: ${output}`, true);
+    throw new ServiceError('unexpected', `cannot set ${file}: ${output}`, { hasWaited: true });
 }
 
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */

@@ -120,7 +120,8 @@ export class Task<Kind extends TaskKind> {
   }
 
   async #start(inputOf: () => Promise<InputOf<Kind>>, options: TaskOptions): Promise<void> {
-    const [host, folder] = [this.#host, this.folder];
+    const host = this.#host;
+    const folder = this.folder;
     const write = (name: string, value: object) =>
       host.writeFile(`${folder}/${name}`, JSON.stringify(value), { mode: 0o600, isVolatile: true });
     await host.ensureFolder(tasksFolder, { mode: 0o700 });

@@ -49,7 +49,8 @@ async function rsync(
 }
 
 async function update(source: string, store: string, lock: FileHandle, say: Say): Promise<void> {
-  const [present, partial] = [copiesIn(store).at(-1), `${store}/partial`];
+  const present = copiesIn(store).at(-1);
+  const partial = `${store}/partial`;
   if (present) {
     const args = ['--dry-run', '--itemize-changes', `${source}/`, `${store}/${present}`];
     const changes = await rsync(args, lock, say, `comparing ${source} with its copy`);
@@ -107,7 +108,8 @@ export interface StageOptions {
 /** Resolves with the path of a copy that has all changes made before the call. @throws JobError */
 export async function stage(folder: string, { scratch, job, say }: StageOptions): Promise<string> {
   // The wall clock can jump. The boot's ID keeps the uptimes of two boots apart.
-  const [boot, calledS] = [fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim(), uptime()];
+  const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+  const calledS = uptime();
   const source = sourceOf(folder, scratch);
   const hash = createHash('sha256').update(source).digest('hex').slice(0, 12);
   const store = `${scratch}/${stagedName}/${basename(source)

@@ -162,7 +162,8 @@ export const recordOf = (view: ClusterView, key: RecordKey) =>
 
 /** Returns the failure if it came after the success. The order in the log decides, because a clock may have been wrong. */
 export function standingFailure(view: ClusterView, failure: RecordKey, success: RecordKey) {
-  const [failed, done] = [recordOf(view, failure), recordOf(view, success)];
+  const failed = recordOf(view, failure);
+  const done = recordOf(view, success);
   const indexOf = (record: typeof failed) => (record ? view.serviceRecords.indexOf(record) : -1);
   return indexOf(failed) > indexOf(done) ? failed : undefined;
 }

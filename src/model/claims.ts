@@ -37,7 +37,8 @@ const claim =
     otherwise,
     ...more,
   });
-const [shared, exclusive] = [claim('shared'), claim('exclusive')];
+const shared = claim('shared');
+const exclusive = claim('exclusive');
 
 type Table = {
   readonly [Kind in OperationKind]: (operation: Pick<OperationOf<Kind>, 'node' | 'spec'>) => readonly Claim[];

@@ -33,7 +33,8 @@ const podMibDefault = 1024;
  * have CPU weights instead of cores.
  */
 export function sharesOf(view: Pick<ClusterView, 'settings'>, node: ViewNode): Shares | undefined {
-  const [cores, mib] = [node.facts.cores || 1, node.facts.memoryMib ?? 0];
+  const cores = node.facts.cores || 1;
+  const mib = node.facts.memoryMib ?? 0;
   if (mib === 0) return undefined;
   const can = (capability: Capability) => node.capabilities.includes(capability);
   const rule = ruleFor(view, node);

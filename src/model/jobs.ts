@@ -2,7 +2,8 @@
 // epoch, and 0 if unknown.
 import { z } from 'zod';
 
-const [text, count] = [z.string(), z.int().min(0)];
+const text = z.string();
+const count = z.int().min(0);
 
 export const jobGroups = ['waiting', 'running', 'failed', 'cancelled', 'completed'] as const;
 

@@ -135,7 +135,8 @@ function boundsOf(range: string): readonly [number, number] {
 }
 
 export function overlaps(a: string, b: string): boolean {
-  const [[firstA, lastA], [firstB, lastB]] = [boundsOf(a), boundsOf(b)];
+  const [firstA, lastA] = boundsOf(a);
+  const [firstB, lastB] = boundsOf(b);
   return firstA <= lastB && firstB <= lastA;
 }
 

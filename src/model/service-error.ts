@@ -1,22 +1,26 @@
 // The error type used by integrations: a machine-readable reason code, and a one-line message that includes the fix.
 import { detailLengthMax } from './limits.ts';
 
-/** A failure with a reason code. If `permanent` is true, retrying will not help. */
+/** Whether the reconciler may repeat the failed step in the same pass. By default it does. */
+export interface RetryHints {
+  /** Retrying will not help. */
+  readonly isPermanent?: boolean;
+  /** The failed program has already retried or waited on its own. Another attempt would only delay other roles. */
+  readonly hasWaited?: boolean;
+}
+
+/** A failure with a reason code. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
   readonly reason: string;
-  readonly permanent: boolean;
-  /**
-   * True if the step should not be retried in this pass, for example because the failed program has already retried on its own. Another
-   * attempt would only delay other roles.
-   */
+  readonly isPermanent: boolean;
   readonly hasWaited: boolean;
 
   /** @param detail one line: what failed, why, and the fix */
-  constructor(reason: string, permanent: boolean, detail: string, hasWaited = false) {
+  constructor(reason: string, detail: string, { isPermanent = false, hasWaited = false }: RetryHints = {}) {
     super(oneLine(detail));
     this.reason = reason;
-    this.permanent = permanent;
+    this.isPermanent = isPermanent;
     this.hasWaited = hasWaited;
   }
 }
@@ -24,7 +28,7 @@ export class ServiceError extends Error {
 /** Wraps an unexpected error, such as a full disk, as a temporary failure. */
 export function serviceErrorFrom(error: unknown): ServiceError {
   if (error instanceof ServiceError) return error;
-  return new ServiceError('unexpected', false, messageOf(error), true);
+  return new ServiceError('unexpected', messageOf(error), { hasWaited: true });
 }
 
 export function messageOf(error: unknown): string {

@@ -168,7 +168,8 @@ export function plainSettings(settings: SlurmSettings): SlurmSettings {
 
 /** Describes the changes to the settings, for display to the operator. The result is empty if nothing changes. */
 export function changesBetween(before: SlurmSettings, after: SlurmSettings): readonly string[] {
-  const [was, is] = [textsOf(before), textsOf(after)];
+  const was = textsOf(before);
+  const is = textsOf(after);
   const removed = [...was.keys()].filter(name => !is.has(name)).map(name => `${name} is removed`);
   const others = [...is].flatMap(([name, text]) => {
     const former = was.get(name);

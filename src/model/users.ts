@@ -249,9 +249,11 @@ export function settingsOf(decided: { readonly settings: unknown } | undefined):
 
 /** Describes the changes for the operator; empty when nothing changes. */
 export function changesBetween(before: UserSettings, after: UserSettings): readonly string[] {
-  const [was, is] = [textsOf(before), textsOf(after)];
+  const was = textsOf(before);
+  const is = textsOf(after);
   return [...new Set([...was.keys(), ...is.keys()])].flatMap(each => {
-    const [then, now] = [was.get(each), is.get(each)];
+    const then = was.get(each);
+    const now = is.get(each);
     if (then === now) return [];
     if (now === undefined) return [`${each} is removed (files are kept)`];
     return [then === undefined ? `${each} is new: ${now}` : `${each}: ${now} (was: ${then})`];

@@ -30,7 +30,9 @@ export const moveDisk: Sequence<'move-disk'> = {
       limitMs: jobsLimitMs,
       async run(context, { node, spec }) {
         const view = context.view();
-        const [{ volume }, member, place] = [view.storage, memberOf(view, node), placeOn(view, node)];
+        const { volume } = view.storage;
+        const member = memberOf(view, node);
+        const place = placeOn(view, node);
         // The disk is used as soon as the folders are replicated.
         if (!volume) return undefined;
         const why = whyNoCopy(view, member);

@@ -69,7 +69,8 @@ export const removeMember: Sequence<'remove'> = {
       limitMs: hourMs,
       async run(context, { node, spec }, waitedMs) {
         const { view, voters, commit } = context;
-        const [present, { nodes }] = [voters(), view()];
+        const present = voters();
+        const { nodes } = view();
         if (!present) return 'waiting for the voters to change';
         if (!present.includes(node)) return undefined;
         const obstacle = voterObstacle(view(), present, node);
@@ -92,7 +93,8 @@ export const removeMember: Sequence<'remove'> = {
       name: 'remove',
       limitMs: hourMs,
       async run(context, operation) {
-        const [{ nodes, wallMs }, { node }] = [context.view(), operation];
+        const { nodes, wallMs } = context.view();
+        const { node } = operation;
         if (!nodes.some(({ id }) => id === node)) return undefined;
         // The previous step may have taken minutes, or was done by another leader.
         const present = context.voters();

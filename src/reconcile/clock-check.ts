@@ -34,7 +34,8 @@ export class ClockCheck {
   /** Resolves with the time in milliseconds since the Unix epoch; undefined if the clock has just jumped, or if the members disagree. */
   async trustedMs(host: Host, view: ClusterView): Promise<number | undefined> {
     const { file, counterparts, wallMs, monotonicMs } = this.#parts;
-    const [nowMs, sinceStartMs] = [wallMs(), monotonicMs()];
+    const nowMs = wallMs();
+    const sinceStartMs = monotonicMs();
     const offsetMs = nowMs - sinceStartMs;
     const isNear = (other: number | undefined) =>
       other !== undefined && Math.abs(other - offsetMs) < toleranceMs;

@@ -34,7 +34,7 @@ async function admitNext(host: Host, file: string, { service, role, token }: Ass
   const newest = tokens[key] ?? 0;
   if (token < newest) {
     const detail = `rejected an outdated ${service} ${role} role assignment: its token is ${token}, but this node has already used token ${newest}`;
-    throw new ServiceError('stale-token', true, detail);
+    throw new ServiceError('stale-token', detail, { isPermanent: true });
   }
   if (token > newest)
     await host.writeFile(file, `${JSON.stringify({ ...tokens, [key]: token })}\n`, { mode: 0o600 });
@@ -47,6 +47,6 @@ async function read(host: Host, file: string): Promise<Readonly<Record<string, n
   } catch {
     const fix = 'check which roles this node has ("clusterctl members"), then delete the file';
     const detail = `${file} is damaged, so outdated role assignments cannot be detected: ${fix}`;
-    throw new ServiceError('fencing-damaged', true, detail);
+    throw new ServiceError('fencing-damaged', detail, { isPermanent: true });
   }
 }

@@ -90,7 +90,7 @@ export async function reconcile(
         () => step.run(host),
         error =>
           !(error instanceof Waiting) &&
-          !(error instanceof ServiceError && (error.permanent || error.hasWaited)),
+          !(error instanceof ServiceError && (error.isPermanent || error.hasWaited)),
       );
     }
     const detail = oneLine(`still not ready after ${stepsPerPassMax} steps; the last one was: ${summary}`);

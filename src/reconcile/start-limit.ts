@@ -31,7 +31,7 @@ export class StartLimit {
       detail: `the agent had to ${summary} several times, and now waits between attempts: ${limit.hint}`,
     };
     const { reason, detail } = before?.state === 'failing' ? before : own;
-    return failure(part, summary, new ServiceError(reason, false, detail, true));
+    return failure(part, summary, new ServiceError(reason, detail, { hasWaited: true }));
   }
 
   /** Call this when the role is ready. */

@@ -170,7 +170,8 @@ export class Enrolment {
 
   /** Checks the way to the cluster, and asks a member for its facts if that is possible yet. */
   async #contact() {
-    const [invitation, { dataDir }] = [this.#invitation, this.#config.values];
+    const invitation = this.#invitation;
+    const { dataDir } = this.#config.values;
     const found: Finding[] = [];
     if (invitation && this.#hasKey)
       found.push({
@@ -253,7 +254,9 @@ export class Enrolment {
     kind?: Kind,
   ): Promise<readonly string[]> {
     const { say, name, clusterName, fairShare } = this.#wish;
-    const [invitation, tailnet, { values }] = [this.#invitation, this.#tailnet, this.#config];
+    const invitation = this.#invitation;
+    const tailnet = this.#tailnet;
+    const { values } = this.#config;
     const settings = {
       name,
       clusterName,

@@ -137,11 +137,9 @@ const dockerGpuFinding: Finding = {
 export async function planSoftware(host: Host, wish: SoftwareWish): Promise<SoftwarePlan> {
   const { installer, storage, usesTailnet } = wish;
   const isNew = wish.clusterSlurm === undefined;
-  const [system, installed, slurm] = [
-    await systemOf(host),
-    await installedOn(host),
-    await chooseSlurm(host, wish),
-  ];
+  const system = await systemOf(host);
+  const installed = await installedOn(host);
+  const slurm = await chooseSlurm(host, wish);
   const hasOurSlurm = slurm.names.includes(ownSlurm) || installed.has(ownSlurm);
   const missing = (names: readonly string[]) =>
     localNames(names, system, hasOurSlurm).filter(name => installed.get(name)?.state !== 'installed');
@@ -155,7 +153,8 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
     ...(munge.needsUpdate ? ['munge'] : missing(['munge'])),
     ...missing(isNew ? [] : forHomes),
   ];
-  const [packages, findings] = [[] as string[], [...munge.findings] as Finding[]];
+  const packages = [] as string[];
+  const findings = [...munge.findings] as Finding[];
   let removals: readonly string[] = [];
   /** Resolves with false if the machine will not have these packages. @param loss what happens then; absent if they are needed */
   const add = async (names: readonly string[], loss?: string) => {

@@ -47,7 +47,8 @@ export async function lookUp(
     if (way.includes(node.path)) nodes.push(node);
     else if (dirname(node.path) === wanted) names.push(basename(node.path));
   });
-  const [node, parents] = [nodes.at(-1), nodes.slice(0, -1)];
+  const node = nodes.at(-1);
+  const parents = nodes.slice(0, -1);
   const isOpen = !account || parents.every(each => permits(each, account, 0o1));
   return node?.path === wanted && isOpen && mayRead(node, account) ? { node, parents, names } : undefined;
 }

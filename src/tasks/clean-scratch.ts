@@ -189,7 +189,8 @@ export async function cleanScratch({
   let freedBytes = 0;
   for (const [at, entry] of [...expired, ...spare.toSorted((a, b) => a.usedAtMs - b.usedAtMs)].entries()) {
     if (at >= expired.length && freedBytes >= neededBytes) break;
-    const [startMs, earlierMs] = [performance.now(), spentMs.get(entry.owner) ?? 0];
+    const startMs = performance.now();
+    const earlierMs = spentMs.get(entry.owner) ?? 0;
     if (earlierMs >= timeoutMs || inUse.some(path => isWithin(path, entry.path))) continue;
     if (await remove(entry)) freedBytes += entry.bytes;
     spentMs.set(entry.owner, earlierMs + performance.now() - startMs);

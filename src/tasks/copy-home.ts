@@ -61,7 +61,8 @@ function attempt(act: () => void): boolean {
 function promote(home: Folder, folder: string): void {
   using copy = home.child(folder);
   for (const name of copy.names()) {
-    const [from, to] = [copy.at(name), home.at(name)];
+    const from = copy.at(name);
+    const to = home.at(name);
     const isFolder = copy.entry(name)?.isDirectory();
     if (!home.entry(name) && !isFolder) {
       // Unlike rename(2), link(2) never replaces a file that she has just created.
@@ -91,7 +92,8 @@ async function fetch({ account, from }: Input, into: string, work: Work) {
     '--exclude=/.cache',
   ];
   const result = { skipped: 0, cause: '' };
-  let [count, failure] = [0, ''];
+  let count = 0;
+  let failure = '';
   const exitCode = await stream(
     ['setpriv', ...user, 'rsync', ...options, '--out-format=.', `${from}/`, `${into}/`],
     {

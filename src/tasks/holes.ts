@@ -47,7 +47,8 @@ export function beyondAllowance(files: readonly FileSize[]): readonly FileSize[]
 export async function findHoles(folder: string, skipped: readonly string[]) {
   const suspects: FileSize[] = [];
   const linked = new Set<string>();
-  let [largestBytes, totalBytes] = [0, 0];
+  let largestBytes = 0;
+  let totalBytes = 0;
   const pruning = skipped.flatMap(each => ['-path', each, '-prune', '-o']);
   const listing = ['-type', 'f', '-size', '+64k', '-printf', '%U %s %b %n %i %p\\0'];
   // find fails if a file vanishes. The backup reports what cannot be read.

@@ -62,7 +62,8 @@ export class Merge {
 
   #entry(staged: Folder, live: Folder, name: string, path: string): void {
     const { ifExists } = this.#rules;
-    const [incoming, present] = [staged.entry(name), live.entry(name)];
+    const incoming = staged.entry(name);
+    const present = live.entry(name);
     if (!incoming) return;
     if (present && incoming.isDirectory() && present.isDirectory()) {
       using from = staged.child(name);
@@ -171,17 +172,16 @@ export function isFromSkeleton(folder: Folder, name: string): boolean {
 
 /** Whether two files or links have the same content. */
 function isSame(one: Folder, name: string, other: Folder, otherName: string): boolean {
-  const [a, b] = [one.entry(name), other.entry(otherName)];
+  const a = one.entry(name);
+  const b = other.entry(otherName);
   if (!a || !b || a.size !== b.size || a.mode >> 12 !== b.mode >> 12 || a.isDirectory()) return false;
   if (a.isSymbolicLink()) return one.linkTarget(name) === other.linkTarget(otherName);
   if (!a.isFile()) return true;
   if (a.size - 512 * a.blocks > comparedHolesMax) return false;
   using first = one.file(name);
   using second = other.file(otherName);
-  const [left, right] = [
-    Buffer.alloc(Math.min(a.size, compareBytes)),
-    Buffer.alloc(Math.min(a.size, compareBytes)),
-  ];
+  const left = Buffer.alloc(Math.min(a.size, compareBytes));
+  const right = Buffer.alloc(Math.min(a.size, compareBytes));
   for (let offset = 0; offset < a.size; offset += compareBytes) {
     const lengths = [readSync(first.fd, left), readSync(second.fd, right)];
     if (lengths[0] !== lengths[1] || !left.equals(right)) return false;

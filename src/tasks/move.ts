@@ -145,7 +145,8 @@ async function copy(
   };
   const timer = setInterval(watch, progressPollMs);
   const skipped = { entries: 0, cause: '' };
-  let [failure, unreadable] = ['', 0];
+  let failure = '';
+  let unreadable = 0;
   const exitCode = await stream(
     ['cp', '--archive', '--sparse=always', '--target-directory', into, '--', source],
     {

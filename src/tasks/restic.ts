@@ -92,7 +92,9 @@ export class Restic {
   /** Resolves with the exit code. @throws Error with restic's reason */
   async run(args: readonly string[], options: RunOptions = {}): Promise<number> {
     const { onMessage, onArray, onError, accepts = [], account, cwd, timeoutMs } = options;
-    let [fatal, lastLine, isFull] = ['', '', false];
+    let fatal = '';
+    let lastLine = '';
+    let isFull = false;
     const onLine = (line: string, isError: boolean) => {
       if (line.startsWith('[{') || line === '[]')
         return onArray?.(z.array(z.unknown()).parse(JSON.parse(line)));

@@ -35,7 +35,10 @@ export function watchDisk(
 
   const report = () => {
     const nowMs = environment.nowMs();
-    if (nowMs - writingSinceMs >= diskDeadlineMs) [isSlow, slowAtMs] = [true, nowMs];
+    if (nowMs - writingSinceMs >= diskDeadlineMs) {
+      isSlow = true;
+      slowAtMs = nowMs;
+    }
     const problems: DiskProblem[] = [];
     if (isFull) problems.push('disk-full');
     if (isSlow) problems.push('disk-slow');

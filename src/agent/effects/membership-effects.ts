@@ -38,7 +38,9 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
 
   idle(): void {
     const nowMs = this.#context.environment.nowMs();
-    const [isChanged, advised, neighbours] = [this.#isChanged, this.#advised, this.#neighbours];
+    const isChanged = this.#isChanged;
+    const advised = this.#advised;
+    const neighbours = this.#neighbours;
     this.advise();
     // Most inputs are probes. On the leader, each notice makes all controllers decide.
     const isQuiet = !isChanged && advised === this.#advised && neighbours === this.#neighbours;

@@ -26,7 +26,8 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun,
   const { votersAnswering, quorum } = votersOf(admin.agent);
   const needsRecovery = votersAnswering < quorum && (await catchUp(admin)).refused !== undefined;
   if (!needsRecovery) await untilCaughtUp(admin);
-  const [view, member] = [admin.agent.view(), onlineMember(admin, name)];
+  const view = admin.agent.view();
+  const member = onlineMember(admin, name);
   const volume = volumeIn(view);
   if (needsRecovery && member.id !== view.self.id)
     throw rejected('no-quorum', `the cluster has no leader: run this command on ${member.name}`);
@@ -107,7 +108,8 @@ async function rescue(
 export const compareCopies: Handler<'CompareCopies'> = async (admin, { start }) => {
   const view = admin.agent.view();
   const volume = volumeIn(view);
-  const [server, standby] = [memberAt(view, volume.server), memberAt(view, volume.standby)];
+  const server = memberAt(view, volume.server);
+  const standby = memberAt(view, volume.standby);
   if (!server || !standby || !isServed(view) || (start && !volume.isStandbyCurrent))
     throw unavailable('needed', 'the shared folders do not have two current copies: run "clusterctl status"');
   const { comparedPercent, differingKib = 0 } = statusOf(server);

@@ -47,7 +47,8 @@ export async function planUpgrade(
 ): Promise<UpgradePlan__Output> {
   const { agent } = admin;
   refuseWhileRunning(admin);
-  const [surveys, failures] = [new Map<string, Survey>(), new Map<string, string>()];
+  const surveys = new Map<string, Survey>();
+  const failures = new Map<string, string>();
   const asked = agent.view().nodes.filter(isHere);
   const answers = await Promise.all(
     asked.map(node =>
@@ -66,7 +67,8 @@ export async function planUpgrade(
 
 async function saveServices(admin: AdminContext): Promise<readonly string[]> {
   const view = admin.agent.view();
-  const [controller, [server]] = [controllerNode(view), readyServers(view)];
+  const controller = controllerNode(view);
+  const [server] = readyServers(view);
   const saved: string[] = [];
   if (controller) {
     const path = await askFor(admin, controller, 'slurm.saveState', null, "save SLURM's state");

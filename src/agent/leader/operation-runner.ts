@@ -115,7 +115,8 @@ class Run {
   }
 
   async #wait(operation: Running, text: string, limitMs: number): Promise<boolean> {
-    const [waitedMs, detail] = [this.#waitedMs, oneLine(text)];
+    const waitedMs = this.#waitedMs;
+    const detail = oneLine(text);
     if (waitedMs > limitMs) return await this.#stop('timed-out', detail);
     const before = operation.steps[stepIndexOf(operation)];
     const { min, max } = textIntervalMs;

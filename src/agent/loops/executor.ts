@@ -136,7 +136,8 @@ export class Executor {
 
   /** Returns the group's reports after a pass has thrown. They keep their conditions, such as that the machine has a copy of some data. */
   #failed({ assignments, self }: ClusterView, error: unknown): readonly ServiceReport[] {
-    const [service, role] = [this.#service, this.#group.name];
+    const service = this.#service;
+    const role = this.#group.name;
     const { token = 0 } =
       assignments.find(each => each.service === service && each.role === role && each.node === self.id) ?? {};
     const known = this.#reports.length > 0 ? this.#reports : [{ service, role, token, step: '' }];

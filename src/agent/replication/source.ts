@@ -76,7 +76,10 @@ export class StateSource {
   async #watch(): Promise<void> {
     const { disk, folder } = this.#options;
     const { signal } = this.#end;
-    let [changes, idleMs, isRecent, scanMs] = ['', 0, false, stateScanMs];
+    let changes = '';
+    let idleMs = 0;
+    let isRecent = false;
+    let scanMs = stateScanMs;
     while (!signal.aborted) {
       const startedMs = performance.now();
       const former = changes;

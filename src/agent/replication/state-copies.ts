@@ -184,7 +184,8 @@ export class StateCopies implements Copies {
       try {
         for (;;) {
           await this.#update(opened);
-          [problem, retryMs] = ['', stateRetryMs];
+          problem = '';
+          retryMs = stateRetryMs;
         }
       } catch (error) {
         opened.close();

@@ -54,7 +54,8 @@ export class StateLink {
         else if (bytes < file.bytes) continue;
         else await take(file, Buffer.concat(pieces));
         expected.shift();
-        [pieces, bytes] = [[], 0];
+        pieces = [];
+        bytes = 0;
       }
     }
     if (!isComplete) throw new Error('some files changed during the transfer');

@@ -22,7 +22,8 @@ export interface LogDisk {
  * @param isShared whether to reserve space and inodes for the other daemons too, because users can fill this disk
  */
 export function logDiskOf(dataDir: string, isShared = false): LogDisk {
-  const [reserve, spare] = [join(dataDir, 'reserve'), join(dataDir, 'spare')];
+  const reserve = join(dataDir, 'reserve');
+  const spare = join(dataDir, 'spare');
   return {
     async freeBytes() {
       const bytes = await roomIn(dataDir, 'daemons');

@@ -151,7 +151,8 @@ async function homeOf({ client }: Session, user: string): Promise<string> {
 }
 
 async function restoreFiles(session: Session, flags: Flags, path: string): Promise<void> {
-  const [{ shell }, { backup = '', dryRun }] = [session, flags];
+  const { shell } = session;
+  const { backup = '', dryRun } = flags;
   const { result, target, source, plan } = await resultOf(session, flags, path);
   const { files, bytes, kept, denied, blocked } = result;
   const what =

@@ -260,7 +260,8 @@ async function untilJoined(session: Session, enrolment: Enrolment, needsAccounti
       `this machine is not ready yet: ${state}`,
       'the agent keeps trying; run "node-agent doctor"',
     );
-  const [{ id, name, clusterName }, { members }] = [await client.getStatus(), await client.listMembers()];
+  const { id, name, clusterName } = await client.getStatus();
+  const { members } = await client.listMembers();
   const own = members.find(each => each.id === id);
   const problems = own ? activeReports(own).filter(({ reason }) => reason !== '') : [];
   for (const { service, detail } of problems) note(shell, `warning: ${service}: ${detail}`);
@@ -296,7 +297,8 @@ async function completeCluster(session: Session, person: string | undefined, yes
   else if (person) hint(shell, `to use the cluster yourself, run "clusterctl user add ${person}"`);
   await invite(session, ttlDefault);
   const { stillMissing } = await import('../../setup/still-missing.ts');
-  const [{ config }, { members }] = [await configOf(session), await client.listMembers()];
+  const { config } = await configOf(session);
+  const { members } = await client.listMembers();
   const hasIdleGpus = members.some(({ facts }) => facts?.gpus.some(each => each.lacksDriver));
   note(shell, 'The cluster still needs:');
   for (const each of stillMissing(config, members.length, hasIdleGpus)) note(shell, `- ${each}`);

@@ -39,7 +39,8 @@ const scripts = {
 /** Each job ends within this time, so that one that hangs leaves time for the other trials. */
 const jobMsMax = 40_000;
 /** These trials run one after the other, or need all their members at once. */
-const [measuredMax, ranksMax] = [2, 4];
+const measuredMax = 2;
+const ranksMax = 4;
 const detailLengthMax = 300;
 /** files.sh writes files of this size. */
 const largeFileMb = (4 * 2 ** 20) / 1e6;
@@ -196,7 +197,8 @@ export class Trials {
     });
     if (!reply) return ['untested', 'run this as root'];
     using folder = mkdtempDisposableSync(join(tmpdir(), 'clusteros-'));
-    const [file, pod] = [join(folder.path, 'config'), `doctor-test-${randomBytes(3).toString('hex')}`];
+    const file = join(folder.path, 'config');
+    const pod = `doctor-test-${randomBytes(3).toString('hex')}`;
     writeFileSync(file, reply.kubeconfig, { mode: 0o600 });
     const kubectl = (...args: readonly string[]) =>
       this.#run(

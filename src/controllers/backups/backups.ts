@@ -100,7 +100,8 @@ export function backupsController(parts: Parts) {
 
 export const settingsValidator: SettingsValidator = {
   async validate(host, view, wanted, context) {
-    const [before, after] = [settingsIn(view), settingsFrom(wanted)];
+    const before = settingsIn(view);
+    const after = settingsFrom(wanted);
     if ('refused' in after) return after;
     const { repository, at } = after;
     const usual = repository === before.repository ? before.member : view.self.name;

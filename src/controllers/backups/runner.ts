@@ -54,7 +54,8 @@ export const notShared =
 /** @throws Error if the repository must not be used */
 export async function repositoryOf(host: Host, view: ClusterView): Promise<Repository> {
   const { repository: address } = settingsIn(view);
-  const [password, problem] = [secretOf(view, 'password'), await targetProblem(host, address)];
+  const password = secretOf(view, 'password');
+  const problem = await targetProblem(host, address);
   if (password === '')
     throw new Error('the password is missing: run "clusterctl backup set" with --password-file');
   if (problem !== '') throw new Error(problem);
@@ -94,7 +95,8 @@ export class Runner {
     const task = new Task(host, 'backup');
     const noteFile = `${task.folder}/omitted`;
     const input = async () => {
-      const [repository, source] = [await repositoryOf(host, view), sourceIn(view)];
+      const repository = await repositoryOf(host, view);
+      const source = sourceIn(view);
       const top = `${task.folder}/${snapshotTop}`;
       const lacking = await Promise.all([
         this.#fetchAccounts(host, view, top + accountsInBackup),
@@ -211,7 +213,8 @@ export class Runner {
   /** Like {@link #fetchAccounts}, for the objects of Kubernetes. */
   async #fetchObjects(host: Host, view: ClusterView, file: string): Promise<string> {
     if (!coordinatorOf(view)) return '';
-    const [{ counterparts }, [server]] = [this.#parts, readyServers(view)];
+    const { counterparts } = this.#parts;
+    const [server] = readyServers(view);
     try {
       const omitted = server && (await counterparts.ask(server, 'k3s.exportObjects', null, dumpTimeoutMs));
       if (!server || omitted === undefined) throw new Error('no server has exported them');

@@ -58,9 +58,11 @@ function ageText(ms: number): string {
 
 /** Describes the latest backup and the latest check. The reason is empty if all is well. */
 export function summaryOf(view: ClusterView): { readonly reason: string; readonly detail: string } {
-  const [backupAgeMs, checkAgeMs] = [ageOf(view, 'done'), ageOf(view, 'checked')];
+  const backupAgeMs = ageOf(view, 'done');
+  const checkAgeMs = ageOf(view, 'checked');
   const sinceMs = view.wallMs - settingsIn(view).sinceMs;
-  const [failure, failedCheck] = [standingFailure(view, 'failed', 'done'), checkFailure(view)];
+  const failure = standingFailure(view, 'failed', 'done');
+  const failedCheck = checkFailure(view);
   const { omitted = '' } = recordOf(view, 'done')?.fields ?? {};
   const elsewhere = (userSettingsIn(view)?.users ?? [])
     .filter(({ home }) => !isShared(home))

@@ -28,7 +28,8 @@ export async function runOnce(
   { dataDir, trustedMs }: Pick<Context, 'dataDir' | 'trustedMs'>,
   id: string,
 ): Promise<AnswerTo<'console.run'>> {
-  const [folder, unit] = [`${dataDir}/runs/${id}`, `clusteros-run-${id}.service`];
+  const folder = `${dataDir}/runs/${id}`;
+  const unit = `clusteros-run-${id}.service`;
   if ((await textOf(host, `${folder}/wrapper`)) !== undefined) {
     const isRunning = await isBusy(host, unit);
     const status = await textOf(host, `${folder}/status`);

@@ -43,10 +43,12 @@ export function firewallController({ ports }: Pick<Context, 'ports'>) {
 const settings: SettingsValidator = {
   onEveryMember: true,
   async validate(_host, view, wanted) {
-    const [before, after] = [settingsOf(view.settings[service]), settingsFrom(wanted)];
+    const before = settingsOf(view.settings[service]);
+    const after = settingsFrom(wanted);
 
     if ('refused' in after) return after;
-    const [was, is] = [new Set(before?.trustedNetworks), new Set(after.trustedNetworks)];
+    const was = new Set(before?.trustedNetworks);
+    const is = new Set(after.trustedNetworks);
     const changes = [
       ...[...is.difference(was)].map(each => `${each} can reach every port on the members`),
       ...[...was.difference(is)].map(each => `${each} is no longer trusted`),
@@ -78,7 +80,8 @@ class FirewallRole implements RoleGroup {
     const others = host.addresses().filter(each => each !== own.ip);
     const status = { addresses: others.toSorted().slice(0, otherAddressesMax) };
     const report = { service, role: service, token: 0, step: '', reason: '', detail: '', status };
-    const [ofAgent, ofServices] = [agentPorts(own, this.#agentPorts), servicePorts(view, own)];
+    const ofAgent = agentPorts(own, this.#agentPorts);
+    const ofServices = servicePorts(view, own);
     let policy: Policy;
     let script: string;
     try {

@@ -41,7 +41,6 @@ const compareIntervalMs = 30 * 24 * 3_600_000;
 const lost = (what: string) =>
   new ServiceError(
     'copy-lost',
-    false,
     `${what}, so this member does not serve: see "When a copy is lost" in docs/files.md`,
   );
 const noLog = () =>
@@ -226,7 +225,7 @@ export class CopyKeeper {
     const text = `the disk with ${image.data} has failed: see "journalctl --dmesg"`;
     const key = `disk ${view.self.id} ${Math.floor(view.wallMs / (24 * 3_600_000))}`;
     this.#notify({ key, event: 'home.copy-damaged', message: `${view.self.name}: ${text}`, fields: {} });
-    return new ServiceError('copy-offline', false, text);
+    return new ServiceError('copy-offline', text);
   }
 
   async #confirm(subject: Subject, isStandbyCurrent: boolean): Promise<void> {
@@ -247,7 +246,9 @@ export class CopyKeeper {
 
 async function observe(subject: Subject, hasServerFailed: boolean): Promise<CopyFacts> {
   const { host, view, volume, copy, slot, image, isServer } = subject;
-  const [state, note, link] = [await slot.device.state(), await slot.note(), linkOf(subject)];
+  const state = await slot.device.state();
+  const note = await slot.note();
+  const link = linkOf(subject);
   // A device is never used before its stamp. So if it has no disk then, an attach has not finished.
   const device = state && hasLostDisk(state) && note?.stamp === undefined ? undefined : state;
   if (isInSync(device) && !note?.wasInSync) await slot.remember({ wasInSync: true });

@@ -168,11 +168,9 @@ export class CopyRole implements RoleGroup {
 
   async #stepOf(subject: Subject): Promise<boolean> {
     const { view, volume, copy, slot, isServer } = subject;
-    const [failure, disk, device] = [
-      this.#failures.get(copy.id),
-      this.#disks[slot.number],
-      await slot.device.state(),
-    ];
+    const failure = this.#failures.get(copy.id);
+    const disk = this.#disks[slot.number];
+    const device = await slot.device.state();
     disk.look(device, view.wallMs);
     // All programs wait for a suspended device.
     const isUrgent = isServer && device?.isSuspended === true;
@@ -304,7 +302,8 @@ async function findingsOf(copies: readonly Subject[]): Promise<RoleStatus> {
 
 /** An agent that has just started may not have applied all entries on which the last one has acted. @throws Waiting */
 async function refuseOldView(host: Host, { clusterId, storage }: ClusterView): Promise<void> {
-  const [saved, present] = [await textOrEmpty(host, versionFile), `${clusterId} ${storage.version}`];
+  const saved = await textOrEmpty(host, versionFile);
+  const present = `${clusterId} ${storage.version}`;
   if (saved.startsWith(`${clusterId} `) && Number(saved.split(' ')[1]) > storage.version)
     throw new Waiting('copy', 'waiting for the latest state of the cluster');
   if (saved !== present) await host.writeFile(versionFile, present, { mode: 0o600, isVolatile: true });
@@ -312,7 +311,8 @@ async function refuseOldView(host: Host, { clusterId, storage }: ClusterView): P
 
 async function wantedGib(host: Host, view: ClusterView): Promise<number> {
   const { sizeGib = 0 } = view.storage.volume ?? {};
-  const [size, freeBytes] = [await host.sizeOf(volumeFolder), await host.roomIn(volumeFolder)];
+  const size = await host.sizeOf(volumeFolder);
+  const freeBytes = await host.roomIn(volumeFolder);
   if (!size || freeBytes === undefined) return sizeGib;
   return wantedSizeGib(sizeGib, (size.bytes - freeBytes) / 2 ** 30, capacityGib(view));
 }

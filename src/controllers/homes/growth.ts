@@ -15,7 +15,6 @@ export async function needRoom(host: Host, { disk }: Copy, gib: number): Promise
   if ((await spareGib(host, disk)) + 1 < gib)
     throw new ServiceError(
       'copy-no-room',
-      false,
       `has no room for ${gib} GiB more: free some space, or run "clusterctl home use-disk"`,
     );
 }

@@ -22,7 +22,9 @@ import { Waiting } from '../../reconcile/reconciler.ts';
 const parents = [homesFolder, projectsFolder];
 
 export const folderInUse = (what: string, fix: string) =>
-  new ServiceError('folder-in-use', true, `${what}, and the shared folders would hide it: ${fix}`);
+  new ServiceError('folder-in-use', `${what}, and the shared folders would hide it: ${fix}`, {
+    isPermanent: true,
+  });
 
 /** Returns the homes and projects in the local /cluster. @throws ServiceError if it has anything else */
 export async function localFolders(host: Host, view: ClusterView): Promise<readonly string[]> {

@@ -95,7 +95,7 @@ export async function mountableOf(
 ): Promise<Mountable> {
   if (isPath(storage)) {
     const problem = isUp ? '' : await pathProblem(host, storage, sharedMark);
-    if (problem !== '') throw new ServiceError('home-unavailable', false, problem);
+    if (problem !== '') throw new ServiceError('home-unavailable', problem);
     return { what: storage, type: 'none', options: ['bind'] };
   }
   if (storage !== 'replicated') {
@@ -106,8 +106,8 @@ export async function mountableOf(
   if (!isIpv4(view.self.ip))
     throw new ServiceError(
       'home-unavailable',
-      true,
       'replicated folders need an IPv4 address as "bind" in node.yaml',
+      { isPermanent: true },
     );
   await prepareClient(host, view.self.id);
   if (!isUp && !isServed(view)) throw missingServer(view);
@@ -133,7 +133,7 @@ export function missingServer(view: ClusterView): Error {
   const rescue = heir
     ? `run "clusterctl home use-copy ${heir.name}"`
     : 'see "When a copy is lost" in docs/files.md';
-  const failure = (text: string) => new ServiceError('home-unavailable', false, text);
+  const failure = (text: string) => new ServiceError('home-unavailable', text);
   if (!server) return failure(`the server of the shared folders was removed: ${rescue}`);
   const voters = view.nodes.filter(({ standing }) => standing === 'voter');
   const problem = `programs that use ${sharedFolder} wait for ${server.name}, which is offline`;
@@ -236,7 +236,6 @@ async function startMount(host: Host, view: ClusterView, memory: MountMemory): P
     if (!(await isMounted(host)))
       throw new ServiceError(
         'home-unavailable',
-        false,
         `${sharedFolder} was not mounted: see "journalctl -u ${homeUnit}"`,
       );
     memory.failure = undefined;
@@ -260,9 +259,7 @@ async function isLoaded(host: Host): Promise<boolean> {
 /** @throws ServiceError if the program is not installed */
 async function need(host: Host, program: string, name: string): Promise<void> {
   if ((await host.which(program)) === undefined)
-    throw new ServiceError(
-      'program-missing',
-      true,
-      `${program} is not installed: run "apt-get install ${name}"`,
-    );
+    throw new ServiceError('program-missing', `${program} is not installed: run "apt-get install ${name}"`, {
+      isPermanent: true,
+    });
 }

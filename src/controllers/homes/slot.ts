@@ -66,7 +66,8 @@ export class Slot {
 
   /** Stops serving the copy, and frees the slot. The files stay. */
   async close(): Promise<void> {
-    const [saved, state] = [await this.note(), await this.device.state()];
+    const saved = await this.note();
+    const state = await this.device.state();
     if (!saved) return;
     // The writes that fail here were never confirmed. Their clients must repeat them at the next server.
     if (state?.isPrimary) await muteServer(this.#host);

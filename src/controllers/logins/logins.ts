@@ -83,7 +83,8 @@ export function loginsController({
 function machineGroup(currentView: Context['view'], scratch: ScratchFolders, configDir: string): RoleGroup {
   const guestsOn = async (host: Host, own: ViewNode) => {
     if (!hasOwner(own)) return [];
-    const [{ users }, seated] = [await readRecord(host, recordFileIn(configDir)), await seatedUids(host)];
+    const { users } = await readRecord(host, recordFileIn(configDir));
+    const seated = await seatedUids(host);
     return Object.values(users).filter(uid => !seated.includes(uid));
   };
   return {

@@ -117,7 +117,8 @@ export async function usedMib(
 
 /** @throws Error if files in a tmpfs take most of the logins' memory. They stay after their owner has logged out. */
 export async function checkRoom(host: Host): Promise<void> {
-  const [mib, limitMib] = [await usedMib(host, undefined, /^shmem (\d+)/gm), await presentLimitMib(host)];
+  const mib = await usedMib(host, undefined, /^shmem (\d+)/gm);
+  const limitMib = await presentLimitMib(host);
   if (mib > 0.7 * limitMib)
     throw new Error('files take most of their memory: delete large files in /tmp and /dev/shm');
 }

@@ -28,7 +28,8 @@ export const membersController = {
       const entries = Object.entries(data).filter(([, { tags }]) => Object.keys(tags).length > 0);
       const after = Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
       const changes = Object.keys({ ...before, ...after }).flatMap(name => {
-        const [was, is] = [textOf(before[name]?.tags), textOf(after[name]?.tags)];
+        const was = textOf(before[name]?.tags);
+        const is = textOf(after[name]?.tags);
         const note = view.nodes.some(each => each.name === name) ? '' : ', which is not a member yet';
         return was === is ? [] : `tags of ${name}${note}: ${is} (was: ${was})`;
       });

@@ -37,7 +37,8 @@ export class ThrottleGroup implements RoleGroup {
     const { server } = this.#throttle;
     if (!ownRole(view, roles.server)) return server.close();
     // The API server trusts its own certificate, which is also valid for 127.0.0.1. k3s creates it when it starts.
-    const [cert, key] = [await textOf(host, files.apiCertificate), await textOf(host, files.apiKey)];
+    const cert = await textOf(host, files.apiCertificate);
+    const key = await textOf(host, files.apiKey);
     if (!cert || !key) return;
     if (!server.isListening) await evictUsers(host, [throttlePort]);
     await server.listen(throttlePort, { cert, key });

@@ -42,7 +42,8 @@ const settings: SettingsValidator = {
 const missingText = 'no webhook is set: run "clusterctl cluster notify set"';
 
 async function send(host: Host, view: ClusterView, message: Omit<Message, 'cluster'>): Promise<void> {
-  const [format, address] = [formatIn(view), secretText(view, secretName)];
+  const format = formatIn(view);
+  const address = secretText(view, secretName);
   if (format === 'off' || address === '') throw new Error(missingText);
   await post(host, address, format, { cluster: view.clusterName, ...message });
 }

@@ -82,12 +82,11 @@ const without = <Item>(items: readonly Item[], others: readonly Item[]) =>
 export const settingsValidator = (counterparts: Counterparts): SettingsValidator => ({
   onEveryMember: true,
   async validate(host, view, wanted) {
-    const [before, after] = [settingsIn(view) ?? packagesShape.parse({}), settingsFrom(wanted)];
+    const before = settingsIn(view) ?? packagesShape.parse({});
+    const after = settingsFrom(wanted);
     if ('refused' in after) return after;
-    const [added, newSources] = [
-      without(after.packages, before.packages),
-      without(after.sources, before.sources),
-    ];
+    const added = without(after.packages, before.packages);
+    const newSources = without(after.sources, before.sources);
     for (const source of newSources) {
       const problem = await sourceProblem(host, source);
       if (problem !== '')

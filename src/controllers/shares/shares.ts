@@ -32,7 +32,8 @@ const ruleText = ({ tags, ...values }: Rule) =>
 
 function endedPods(view: ClusterView, next: ClusterView): readonly string[] {
   return view.nodes.flatMap((node, at) => {
-    const [before, now] = [sharesOf(view, node), sharesOf(next, next.nodes[at] ?? node)];
+    const before = sharesOf(view, node);
+    const now = sharesOf(next, next.nodes[at] ?? node);
     return before && now && !fitsIn(before.pods, now.pods)
       ? `terminate the pods on ${node.name} that no longer fit`
       : [];
@@ -47,7 +48,8 @@ const settings: SettingsValidator = {
     const is = after.rules.map(ruleText);
     const next = { settings: { ...view.settings, [service]: { version: 0, settings: after } } };
     const effects = view.nodes.flatMap(node => {
-      const [before, now] = [sharesOf(view, node), sharesOf(next, node)];
+      const before = sharesOf(view, node);
+      const now = sharesOf(next, node);
       if (!before || !now || JSON.stringify(before) === JSON.stringify(now)) return [];
       return [
         `${node.name} will have ${sharesText(next, node).join('; ')}`,

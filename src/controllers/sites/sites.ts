@@ -17,7 +17,8 @@ const samplesKept = 5;
 const samplesMin = 3;
 /** A site is far if this many of its members are. One of them may just have bad WiFi, or be behind a relay. */
 const witnessesMax = 3;
-const [firstIntervalMs, intervalMs] = [1500, 60_000];
+const firstIntervalMs = 1500;
+const intervalMs = 60_000;
 const timeoutMs = 2000;
 const nfsPort = 2049;
 
@@ -84,7 +85,8 @@ export class Distances implements RoleGroup {
 
   /** Returns the ID of a landmark that is near. It stays the same until it is seen to be far. */
   async #near(view: ClusterView, own: ViewNode, saved: Saved | undefined, measure: Measure) {
-    const [former, hasDecided] = [saved?.near, saved !== undefined];
+    const former = saved?.near;
+    const hasDecided = saved !== undefined;
     const landmarks = landmarksFor(view.nodes, own);
     const kept = landmarks.find(({ id }) => id === former);
     const isAt = async (node: ViewNode) => {

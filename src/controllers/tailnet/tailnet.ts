@@ -14,7 +14,8 @@ import { readyReport } from '../../reconcile/reconciler.ts';
 
 const service = 'tailnet';
 /** Days before the expiry of the key. A month outlasts a holiday. */
-const [noticeDays, urgentDays] = [30, 7];
+const noticeDays = 30;
+const urgentDays = 7;
 /** Tailscale relays every new connection at first. If a direct path exists, it finds it within seconds. */
 const lastingMs = 55_000;
 

@@ -34,7 +34,8 @@ export async function keepMemberSsh(
   members: Awaited<ReturnType<typeof sshMembers>>,
   users: readonly User[],
 ): Promise<void> {
-  const [names, ips] = [members.map(({ name }) => name), members.map(({ ip }) => ip)];
+  const names = members.map(({ name }) => name);
+  const ips = members.map(({ ip }) => ip);
   const people = users.map(({ name }) => name).join();
   const ifUsed = (text: string) =>
     members.length > 0 && users.length > 0 ? `${confMark}\n${text}` : undefined;

@@ -59,7 +59,8 @@ export async function keepPlaceholders(host: Host, settings: UserSettings): Prom
   const clashes: string[] = [];
   for (const id of retiredIn(settings))
     for (const database of ['group', 'passwd'] as const) {
-      const [former, name] = [settings.issued[id], placeholderFor(id)];
+      const former = settings.issued[id];
+      const name = placeholderFor(id);
       const holders = (await localEntries(host, database)).filter(([, , its]) => Number(its) === id);
       const [other] = holders.find(([its]) => its !== name && its !== former) ?? [];
       const fix = database === 'passwd' ? 'usermod --uid' : 'groupmod --gid';

@@ -89,10 +89,10 @@ const knownErrors: readonly (readonly [RegExp, reason: string, text: (found: str
 export function aptError(output: string): ServiceError {
   for (const [pattern, reason, text] of knownErrors) {
     const found = pattern.exec(output.replaceAll('\r', ''));
-    if (found) return new ServiceError(reason, false, text(found[1] ?? ''));
+    if (found) return new ServiceError(reason, text(found[1] ?? ''));
   }
   const line = /^E: (.*)/m.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
-  return new ServiceError('apt-failed', false, `apt failed: ${line}`);
+  return new ServiceError('apt-failed', `apt failed: ${line}`);
 }
 
 /** Runs a program that changes nothing, and resolves with its output. @throws ServiceError */
@@ -167,7 +167,7 @@ export async function requireRoom(host: Host, changes: readonly Change[]): Promi
   }))
     if (((await host.roomIn(folder)) ?? bytes) < bytes) {
       const detail = `the disk that contains ${folder} needs ${Math.ceil(bytes / 2 ** 20)} MiB of free space: free some space`;
-      throw new ServiceError('disk-full', false, detail);
+      throw new ServiceError('disk-full', detail);
     }
 }
 

@@ -67,7 +67,7 @@ export async function planInstall(
   const objection = alias
     ? `${alias} is a virtual package: name the package that provides it`
     : objectionTo(changes, isDriver);
-  if (objection !== '') throw new ServiceError('not-allowed', true, objection);
+  if (objection !== '') throw new ServiceError('not-allowed', objection, { isPermanent: true });
   return changes;
 }
 
@@ -191,7 +191,8 @@ export class Installer {
   async #remove(unwanted: readonly string[], wanted: readonly string[]): Promise<void> {
     const host = this.#host;
     this.#onProgress(`removing ${unwanted.join(', ')}`);
-    const [{ listed, all }, installed] = [await this.#owned(), await installedOn(host)];
+    const { listed, all } = await this.#owned();
+    const installed = await installedOn(host);
     const ours = all.filter(name => installed.has(name));
     const marks = {
       auto: ours.filter(name => unwanted.includes(name)),
@@ -211,7 +212,8 @@ export class Installer {
   }
 
   async #forgetAbsent(unlisted: readonly string[]): Promise<void> {
-    const [{ listed, all }, installed] = [await this.#owned(), await installedOn(this.#host)];
+    const { listed, all } = await this.#owned();
+    const installed = await installedOn(this.#host);
     await this.#save({
       listed: listed.filter(name => !unlisted.includes(name)),
       all: all.filter(name => installed.has(name)),

@@ -75,7 +75,8 @@ export async function useRelease(host: Host, release: ReleaseSource, doneFile: s
 
 /** Like {@link refresh}, but it is no error if only the server of "make serve" is off, as it is most of the time. */
 export async function refreshOthers(host: Host): ReturnType<typeof refresh> {
-  const [output, url] = [await refreshOutput(host), await releaseUrlOn(host)];
+  const output = await refreshOutput(host);
+  const url = await releaseUrlOn(host);
   if (output === undefined) return undefined;
   if (url === undefined || !needsChecksum(url) || !output.includes(url)) return aptError(output);
   const others = output
@@ -86,7 +87,8 @@ export async function refreshOthers(host: Host): ReturnType<typeof refresh> {
 
 /** Like {@link refresh}, and also says whether the release's own server has failed. */
 export async function refreshAll(host: Host) {
-  const [output, url] = [await refreshOutput(host), await releaseUrlOn(host)];
+  const output = await refreshOutput(host);
+  const url = await releaseUrlOn(host);
   // apt also names the sources that have answered.
   const failures = output?.match(/^(Err:|E: ).*/gm) ?? [];
   const isReleaseOff = url !== undefined && failures.some(line => line.includes(`${url}/apt`));

@@ -32,7 +32,6 @@ export async function mountDisk(host: Host, disk: string): Promise<void> {
   const why = failure.split('\n')[0]?.replace(/.*: /, '');
   throw new ServiceError(
     'copy-offline',
-    false,
     `cannot mount its disk (${why}): connect it, or run "clusterctl home use-disk" with another`,
   );
 }
@@ -63,7 +62,7 @@ const device = z.object({
   children: z.array(z.unknown()).default([]),
 });
 
-const refusal = (detail: string) => new ServiceError('bad-disk', true, detail);
+const refusal = (detail: string) => new ServiceError('bad-disk', detail, { isPermanent: true });
 
 /** Returns a description of the disk. @throws ServiceError unless the disk is empty, unused and large enough */
 export async function checkDisk(host: Host, path: string, neededBytes: number): Promise<string> {

@@ -104,11 +104,7 @@ const ownLocks = 'TemporaryFileSystem=/run/lock';
 const idleWaitS = 10;
 
 export const silentDisk = () =>
-  new ServiceError(
-    'copy-offline',
-    false,
-    'the disk with its copy does not respond: see "journalctl --dmesg"',
-  );
+  new ServiceError('copy-offline', 'the disk with its copy does not respond: see "journalctl --dmesg"');
 
 /** The two ends of a connection. `pair` names both copies, so that DRBD refuses any other. It is no secret: the firewall keeps strangers out. */
 export interface Link {

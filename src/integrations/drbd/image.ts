@@ -74,7 +74,8 @@ export class Image {
 
   /** The folder gets its name when it is complete. @param isFirst whether it gets an empty file system, instead of a resync */
   async create(sizeGib: number, isFirst: boolean, creator: string): Promise<void> {
-    const [host, draft] = [this.#host, new Image(this.#host, `${this.folder}.new`)];
+    const host = this.#host;
+    const draft = new Image(this.#host, `${this.folder}.new`);
     await draft.delete();
     await host.ensureFolder(draft.folder, { mode: 0o700 });
     await host.writeFile(`${draft.folder}/member`, creator, { mode: 0o600 });
@@ -175,7 +176,7 @@ export class Image {
       if (!(await this.#loopOf(file)))
         await runUnconfined(this.#host, ['losetup', '--find', '--direct-io=on', '--sector-size=512', file]);
       const loop = await this.#loopOf(file);
-      if (!loop) throw new ServiceError('copy-offline', false, `${file} has got no loop device`);
+      if (!loop) throw new ServiceError('copy-offline', `${file} has got no loop device`);
       return loop;
     };
     return [await loopFor(this.data), await loopFor(this.#metadata)];

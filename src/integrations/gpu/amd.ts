@@ -59,10 +59,8 @@ export async function amdClients(host: Host): Promise<readonly Client[]> {
   const clients: Client[] = [];
   for (const node of pids.length > 0 ? await host.listFolder(`${kfd}/topology/nodes`) : []) {
     const read = (name: string) => sysfsText(host, `${kfd}/topology/nodes/${node}/${name}`);
-    const [id, minor] = [
-      await read('gpu_id'),
-      /^drm_render_minor (\d+)/m.exec(await read('properties'))?.[1],
-    ];
+    const id = await read('gpu_id');
+    const minor = /^drm_render_minor (\d+)/m.exec(await read('properties'))?.[1];
     for (const pid of pids) {
       const usedMib = measured(await sysfsText(host, `${kfd}/proc/${pid}/vram_${id}`), 2 ** 20);
       if (usedMib) clients.push({ card: `/dev/dri/renderD${minor}`, pid: Number(pid), usedMib });

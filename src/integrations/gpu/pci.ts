@@ -30,7 +30,8 @@ export async function gpusOnPci(host: Host): Promise<readonly PciGpu[]> {
     const alias = (await sysfsText(host, `${pciFolder}/${bus}/modalias`)).toLowerCase();
     const [, vendorId = '', deviceId, kind = ''] =
       /^pci:v0000(\w{4})d0000(\w{4})sv.*bc(\w\wsc\w\w)/.exec(alias) ?? [];
-    const [vendor, model] = [vendors[vendorId], `${vendorId}:${deviceId}`];
+    const vendor = vendors[vendorId];
+    const model = `${vendorId}:${deviceId}`;
     // AMD's largest GPUs (MI300) have the PCI class "processing accelerator". Other vendors' devices in this class are not GPUs.
     const isGpu = ['03sc00', '03sc02', '03sc80'].includes(kind) || (kind === '12sc00' && vendor === 'amd');
     if (vendor === undefined || !isGpu) continue;

@@ -57,7 +57,7 @@ async function filesIn(host: Host, folder: string): Promise<readonly File[]> {
   if ((await host.listFolder(folder)).length === 0) return [];
   const args = [folder, '-maxdepth', '1', '-type', 'f', '-printf', '%f\\t%s\\t%T@\\n'];
   const { exitCode, stdout, stderr } = await host.run('find', args, { timeoutMs: commandTimeoutMs });
-  if (exitCode !== 0) throw new ServiceError('unexpected', false, `cannot read ${folder}: ${stderr}`);
+  if (exitCode !== 0) throw new ServiceError('unexpected', `cannot read ${folder}: ${stderr}`);
   const files = [...stdout.matchAll(/^(.*)\t(.*)\t(.*)$/gm)].map(([, name = '', bytes, at]) => {
     return { name, bytes: Number(bytes), atMs: Math.round(Number(at) * 1000) };
   });

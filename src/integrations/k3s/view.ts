@@ -73,7 +73,8 @@ export function mayStay(view: ClusterView, member: ViewNode): boolean {
 /** Explains why a member's k3s version disqualifies it from any role, and how to fix that; empty for a supported or unknown version. */
 export function versionProblem(view: Pick<ClusterView, 'settings'>, member: Pick<ViewNode, 'facts'>): string {
   const { minimumVersion } = settingsIn(view);
-  const [own, least] = [versionOf(member), versionFrom(minimumVersion)];
+  const own = versionOf(member);
+  const least = versionFrom(minimumVersion);
   return own && least && compareVersions(own, least) < 0
     ? `k3s is older than ${minimumVersion}, the minimum version in "clusterctl config show": update k3s`
     : unsupportedText(own);

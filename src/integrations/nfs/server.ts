@@ -164,7 +164,6 @@ export async function startServer(host: Host): Promise<void> {
   if ((await runningAmong(host, distributionUnits)).length > 0)
     throw new ServiceError(
       'unit-failed',
-      false,
       'another NFS server is running: run "systemctl stop nfs-server nfsdcld"',
     );
   if (!(await hasThreads(host)) && (await runningAmong(host, [serverUnit])).length > 0)

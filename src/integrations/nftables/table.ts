@@ -62,11 +62,7 @@ export class Table {
             `nft failed (${stderr.split('\n')[0]?.replace(/^.*Error: /, '')})`,
             'run the agent as root, on a kernel with nf_tables',
           ];
-    throw new ServiceError(
-      'firewall-off',
-      false,
-      `the cluster's ports are open to the LAN because ${why}: ${fix}`,
-    );
+    throw new ServiceError('firewall-off', `the cluster's ports are open to the LAN because ${why}: ${fix}`);
   }
 
   /** Saves `script` for the next boot. */
@@ -92,5 +88,5 @@ export async function removeTable(host: Host): Promise<void> {
   // Declaring the table first makes the deletion succeed even if the table does not exist.
   const { exitCode, stderr } = await nft(host, ['--file', '-'], `table ${table}\ndelete table ${table}\n`);
   if (exitCode !== 0 && exitCode !== 127)
-    throw new ServiceError('unexpected', false, `cannot delete the nftables table "${table}": ${stderr}`);
+    throw new ServiceError('unexpected', `cannot delete the nftables table "${table}": ${stderr}`);
 }

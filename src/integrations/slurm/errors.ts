@@ -75,18 +75,16 @@ export function errorFrom(what: string, output: string): ServiceError {
   const detail = fix === undefined ? message : `${fix} (${message})`;
   // By the time SLURM's commands report that slurmctld is unreachable, they have already retried for several seconds. A rejected key can be
   // corrected only by a new pass, with the current key.
-  return new ServiceError(
-    code,
-    isPermanent(code),
-    `${what} failed: ${detail}`,
-    code === 'controller-unreachable' || code === 'munge-key-rejected',
-  );
+  return new ServiceError(code, `${what} failed: ${detail}`, {
+    isPermanent: isPermanent(code),
+    hasWaited: code === 'controller-unreachable' || code === 'munge-key-rejected',
+  });
 }
 
 /** Without --no-remove, the advice for MariaDB would remove a lab's MySQL. */
 export function missingProgram(program: string, packageName: string): ServiceError {
   const detail = `${program} is not installed: run "apt-get install ${packageName} --no-remove"`;
-  return new ServiceError(`${program}-missing`, true, detail);
+  return new ServiceError(`${program}-missing`, detail, { isPermanent: true });
 }
 
 /** Whether this reason code indicates a problem that a retry cannot fix. */

@@ -17,7 +17,8 @@ export function renameNode(
     const { [node.name]: value, ...others } = table as Settings;
     return { ...others, [name]: value };
   };
-  const [k3s, backup] = [settings.k3s?.settings, settings.backup?.settings];
+  const k3s = settings.k3s?.settings;
+  const backup = settings.backup?.settings;
   const roles = rekeyed(k3s?.roles);
   const sections = Object.entries({
     members: rekeyed(settings.members?.settings),

@@ -84,8 +84,8 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
         if (isExempt(view))
           throw new ServiceError(
             'cannot-reboot',
-            true,
             `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`,
+            { isPermanent: true },
           );
         await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
         await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });

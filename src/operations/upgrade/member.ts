@@ -259,11 +259,13 @@ export class MemberSteps implements RoleGroup {
   }
 
   async #check(host: Host, view: ClusterView): Promise<Result> {
-    const [kernel, { running }] = [await this.#read(host, 'kernel'), await kernelsOf(host)];
+    const kernel = await this.#read(host, 'kernel');
+    const { running } = await kernelsOf(host);
     if (kernel !== undefined && kernel !== running)
       return [['failed'], `the kernel ${kernel} did not boot, so the machine came back with ${running}`];
     if (Math.abs(this.#parts.wallMs() - this.#startedAtMs) < settleMs) return [[], 'watching the new agent'];
-    const [gpus, formerGpus] = [await workingGpus(host, view), Number(await this.#read(host, 'gpus'))];
+    const gpus = await workingGpus(host, view);
+    const formerGpus = Number(await this.#read(host, 'gpus'));
     if (gpus < formerGpus) return [[], `only ${gpus} of ${formerGpus} GPUs work: run "clusterctl gpu list"`];
     const problem = await jobProblem(host, view);
     if (problem !== '') return [[], `the test job failed: ${problem}`];

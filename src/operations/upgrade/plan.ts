@@ -61,7 +61,8 @@ export function brokenRule({ name, from, to }: Change, all: readonly Change[]): 
   if (/^(slurm(d|ctld|dbd)|clusteros-slurm)$/.test(name) && releaseOf(from) !== releaseOf(to))
     return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in software.md`;
   if (name !== 'clusteros-k3s') return '';
-  const [before, after] = [versionFrom(`v${from}`), versionFrom(`v${to}`)];
+  const before = versionFrom(`v${from}`);
+  const after = versionFrom(`v${to}`);
   if (before && after && after.minor > before.minor + 1)
     return `k3s must not skip a minor release: install 1.${before.minor + 1} before ${to}, as in "Upgrade k3s" in kubernetes.md`;
   // A new ClusterOS may support more releases than this one knows.

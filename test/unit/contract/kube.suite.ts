@@ -222,7 +222,7 @@ function controlPlaneTests(declare: Declare): void {
       await assert.rejects(kube.removeEtcdMember(working?.id ?? ''), (error: unknown) => {
         assert.ok(error instanceof ServiceError);
         assert.match(error.message, /etcdserver: re-configuration failed due to not enough started members$/);
-        assert.deepEqual([error.reason, error.permanent, error.hasWaited], ['api-refused', false, true]);
+        assert.deepEqual([error.reason, error.isPermanent, error.hasWaited], ['api-refused', false, true]);
         return true;
       });
       assert.equal((await kube.etcdMembers()).length, 3);
@@ -296,7 +296,7 @@ const everything = (kube: Kube, node: string): Readonly<Record<string, () => Pro
 const isUnreachable = (what: string) => (error: unknown) => {
   assert.ok(error instanceof ServiceError, `${what}: ${error}`);
   assert.deepEqual(
-    [error.reason, error.permanent, error.hasWaited],
+    [error.reason, error.isPermanent, error.hasWaited],
     ['api-unreachable', false, true],
     `${what}: ${error.message}`,
   );

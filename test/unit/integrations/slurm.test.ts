@@ -245,7 +245,7 @@ test('known errors of SLURM get a reason code, and unknown errors count as tempo
     const error = errorFrom('starting it', text);
     assert.equal(error.reason, reason);
     assert.deepEqual(
-      [error.permanent, isPermanent(reason)],
+      [error.isPermanent, isPermanent(reason)],
       Array(2).fill(permanent.includes(reason)),
       reason,
     );

@@ -23,7 +23,8 @@ const userFolders = ['/tmp', '/var/tmp', '/var/crash', '/home', sharedFolder, sc
 const countLifeMs = 600_000;
 
 async function isFull(host: Host, folder: string): Promise<boolean> {
-  const [size, room] = [await host.sizeOf(folder), await host.roomIn(folder, 'daemons')];
+  const size = await host.sizeOf(folder);
+  const room = await host.roomIn(folder, 'daemons');
   return size !== undefined && room !== undefined && room < Math.min(roomBytesMin, size.bytes / 50);
 }
 

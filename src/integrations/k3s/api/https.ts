@@ -14,7 +14,8 @@ type Access = RequestOptions & { readonly server: string };
 /** Returns the URL of the Kubernetes API and the k3s administrator credentials. */
 export async function administratorIn(root: string): Promise<Access> {
   const { clusters, users } = parse(await readFile(`${root}${files.kubeconfig}`, 'utf8'));
-  const [{ cluster }, { user }] = [clusters[0], users[0]];
+  const { cluster } = clusters[0];
+  const { user } = users[0];
   const decoded = (data: string) => Buffer.from(data, 'base64');
   return {
     server: cluster.server,
@@ -44,7 +45,7 @@ export class HttpError extends ServiceError {
     const message = data?.message ?? `HTTP status ${status} ${text}`;
     // Status 500 normally indicates a temporary problem, but etcd also uses it to reject a change (etcd v3.6.7).
     const isRefused = (status < 500 && status !== 429) || /re-configuration failed/.test(message);
-    super(isRefused ? 'api-refused' : 'api-unreachable', false, `${what} failed: ${message}`, true);
+    super(isRefused ? 'api-refused' : 'api-unreachable', `${what} failed: ${message}`, { hasWaited: true });
     this.status = status;
     this.text = text;
   }
@@ -76,7 +77,7 @@ export async function ask<Value = unknown>(
     return (shape ?? z.unknown()).parse(jsonIn(text)) as Value;
   } catch (error) {
     if (error instanceof ServiceError) throw error;
-    throw new ServiceError('api-unreachable', false, `${what} failed: ${messageOf(error)}`, true);
+    throw new ServiceError('api-unreachable', `${what} failed: ${messageOf(error)}`, { hasWaited: true });
   }
 }
 

@@ -44,12 +44,15 @@ async function resourcesOf(objects: Objects, apiVersion: string) {
 /** `omitted` names what is missing. @throws ServiceError */
 export async function exportObjects(objects: Objects): Promise<{ text: string; omitted: readonly string[] }> {
   const { groups } = await objects.request('GET /apis', undefined, groupsShape);
-  const [lines, omitted, sizes] = [[] as string[], new Set<string>(), new Map<string, number>()];
+  const lines = [] as string[];
+  const omitted = new Set<string>();
+  const sizes = new Map<string, number>();
   const exportGroup = async (group: string, apiVersion: string) => {
     for (const { name, kind } of await resourcesOf(objects, apiVersion)) {
       if (isTransient(group, name)) continue;
       for await (const object of objects.each(`${groupPathOf(apiVersion)}/${name}`, objectShape)) {
-        const [manifest, { name: own, namespace }] = [portable(apiVersion, kind, object), object.metadata];
+        const manifest = portable(apiVersion, kind, object);
+        const { name: own, namespace } = object.metadata;
         if (!manifest) continue;
         const line = `${JSON.stringify(manifest)}\n`;
         const size = (sizes.get(namespace) ?? 0) + Buffer.byteLength(line);

@@ -151,7 +151,7 @@ function assertReplaceable(view: ClusterView, node: KubeNode): void {
     const why =
       former === '' ? 'was added to Kubernetes manually' : 'in Kubernetes belongs to another member';
     const fix = `if that node no longer exists, run "k3s kubectl delete node ${name}" on a server`;
-    throw new ServiceError('name-in-use', false, `the node ${name} ${why}; ${fix}`);
+    throw new ServiceError('name-in-use', `the node ${name} ${why}; ${fix}`);
   }
   if (isGone(node)) return;
   // A removed machine stops k3s when it learns of its removal. Kubernetes takes some time to notice that a machine has gone down.

@@ -58,7 +58,9 @@ async function copyOnce(host: Host, from: string, to: string): Promise<void> {
   ] as const) {
     const { exitCode, stderr } = await host.run(program, args, { timeoutMs: copyTimeoutMs });
     if (exitCode !== 0)
-      throw new ServiceError('backup-failed', false, `cannot copy the datastore to ${to}: ${stderr}`, true);
+      throw new ServiceError('backup-failed', `cannot copy the datastore to ${to}: ${stderr}`, {
+        hasWaited: true,
+      });
   }
   await host.rename(unfinished, to);
 }

@@ -31,7 +31,9 @@ export async function logEndOf(host: Host): Promise<LogEnd | undefined> {
 export function endOf(segments: readonly Uint8Array[]): LogEnd | undefined {
   let end: LogEnd | undefined;
   for (const { kind, data } of segments.flatMap(bytes => recordsIn(bytes).records)) {
-    const [first = 0, second = 0, third = 0] = [data.get(1), data.get(2), data.get(3)];
+    const first = data.get(1) ?? 0;
+    const second = data.get(2) ?? 0;
+    const third = data.get(3) ?? 0;
     // Fields of raftpb.Entry: 2 = term, 3 = index. Fields of walpb.Snapshot: 1 = index, 2 = term. An entry replaces earlier entries with
     // the same or a higher index.
     if (kind === entryRecord) end = { term: second, index: third };
@@ -138,7 +140,8 @@ function fieldsIn(bytes: Uint8Array): {
     return value;
   };
   while (at < bytes.length) {
-    const [field, value] = [varint(), varint()];
+    const field = varint();
+    const value = varint();
     if (field % 8 === 2) {
       data = bytes.subarray(at, at + value);
       at += value;

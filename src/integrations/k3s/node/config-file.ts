@@ -89,10 +89,8 @@ const textOf = (place: Place, values: Record<string, unknown>) =>
 /** "+" adds to the operator's list. The comment is there to restart k3s when the GPUs change sides. */
 function shareLine({ member, share }: Place): string {
   if (!share) return '';
-  const [cores, mib] = [
-    Math.max(0, (member.facts.cores ?? 0) + (member.facts.spareThreads ?? 0) - share.cores),
-    (member.facts.memoryMib ?? 0) - share.memoryMib,
-  ];
+  const cores = Math.max(0, (member.facts.cores ?? 0) + (member.facts.spareThreads ?? 0) - share.cores);
+  const mib = (member.facts.memoryMib ?? 0) - share.memoryMib;
   return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi", "pod-max-pids=${podPidsMax}"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;
 }
 

@@ -176,13 +176,13 @@ export function errorFrom(what: string, output: string): ServiceError {
   const found = failureIn(output);
   if (found) {
     const { failure, line } = found;
-    return new ServiceError(failure.code, false, `${what}: ${failure.fix} (${line})`, true);
+    return new ServiceError(failure.code, `${what}: ${failure.fix} (${line})`, { hasWaited: true });
   }
   const lines = output.split('\n').filter(line => line !== '' && !isEtcdChatter(line));
   const last =
     lines.findLast(line => endsBy.test(line)) ?? lines.findLast(line => /level=error|^[EF]\d{4} /.test(line));
   const message = messageOf(last ?? lines.at(-1) ?? 'k3s did not log a reason');
-  return new ServiceError('unexpected', false, `${what}: ${message}`, true);
+  return new ServiceError('unexpected', `${what}: ${message}`, { hasWaited: true });
 }
 
 /** Strips the timestamp and log level, so that a given failure always produces the same report. Also redacts tokens. */

@@ -27,7 +27,7 @@ export async function readInstallation(host: Host, file: string): Promise<Instal
     return shape.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
     const detail = `the k3s installation record ${file} is damaged. To rejoin, stop k3s, move /var/lib/rancher/k3s aside, delete the record and run "systemctl restart node-agent"`;
-    throw new ServiceError('mark-damaged', true, detail);
+    throw new ServiceError('mark-damaged', detail, { isPermanent: true });
   }
 }
 
@@ -79,7 +79,7 @@ export function isOf(
 export function foreignK3s(): ServiceError {
   return new ServiceError(
     'foreign-k3s',
-    true,
     'k3s on this machine was not set up by ClusterOS and will not be changed. To add the machine to this cluster, run "k3s-uninstall.sh" (or move /var/lib/rancher/k3s aside), then "systemctl restart node-agent"',
+    { isPermanent: true },
   );
 }

@@ -50,7 +50,8 @@ export async function inspect(
   const installation = await readInstallation(host, markFile);
   const traces = await tracesOf(host);
   if (isForeign(traces, installation, view)) throw foreignK3s();
-  const [running, config] = [await isRunning(host, kind), await textOrEmpty(host, files.config)];
+  const running = await isRunning(host, kind);
+  const config = await textOrEmpty(host, files.config);
   return {
     ...placeOf(host, view),
     share: await podShare.claim(host, view),
@@ -67,7 +68,7 @@ export function placeOf(host: Host, view: ClusterView): Place {
   const device = host.interfaceWith(view.self.ip);
   if (member && device !== undefined) return { member, device };
   const detail = `no network interface has this machine's address ${view.self.ip}: run "clusterctl doctor"`;
-  throw new ServiceError('interface-missing', false, detail, true);
+  throw new ServiceError('interface-missing', detail, { hasWaited: true });
 }
 
 /**
@@ -79,7 +80,7 @@ export async function letIn(view: ClusterView, counterparts: Counterparts, role:
   const answer = await askForAdmission(view, counterparts, role);
   if (!answer) throw new Waiting('admission', 'waiting for the coordinator to respond');
   if (answer.kind === 'wait') throw new Waiting('admission', answer.detail);
-  if (answer.kind === 'refused') throw new ServiceError(answer.reason, false, answer.detail, true);
+  if (answer.kind === 'refused') throw new ServiceError(answer.reason, answer.detail, { hasWaited: true });
   return answer.token;
 }
 

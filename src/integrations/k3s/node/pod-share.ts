@@ -85,7 +85,8 @@ export class PodShare {
     counterparts: Counterparts,
     report: ServiceReport,
   ): Promise<ServiceReport> {
-    const [granted, own] = [this.#granted, nodeOf(view, view.self.id)];
+    const granted = this.#granted;
+    const own = nodeOf(view, view.self.id);
     if (!granted || !own) return report;
     const unconfined = await confineCores(host, granted).then(() => '', messageOf);
     const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusComment);

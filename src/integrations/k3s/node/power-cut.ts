@@ -43,13 +43,13 @@ export async function removeDamagedPrograms(host: Host, dataFolder: string): Pro
   // Only exit code 1 shows that the programs are damaged.
   if (exitCode !== 1) {
     const detail = `cannot check the k3s programs: ${oneLine(stderr)}. Run "sha256sum --check .sha256sums" in ${current}/bin`;
-    throw new ServiceError('unexpected', false, detail, true);
+    throw new ServiceError('unexpected', detail, { hasWaited: true });
   }
   const folder = (await host.run('readlink', [current], options)).stdout.trim();
   const isUnpacked = /\/data\/[0-9a-f]{64}$/.test(folder);
   if (isUnpacked && (await host.run('rm', ['-rf', '--', folder], options)).exitCode === 0) return;
   const detail = `the k3s programs are damaged: delete the folder that ${current} points to`;
-  throw new ServiceError('unexpected', false, detail, true);
+  throw new ServiceError('unexpected', detail, { hasWaited: true });
 }
 
 /** It obeys the labels of any user's image, and they can name a program that it then runs as root (containerd 2.1, plugins/restart). */

@@ -146,7 +146,7 @@ export async function stopK3s(host: Host, kind: Kind): Promise<void> {
   const limits = { timeoutMs: stopTimeoutMs, pollMs: stopPollMs };
   if (await waitUntil(host, limits, async () => !(await isRunning(host, kind)))) return;
   const detail = `k3s ${kind} did not stop in time: check whether its disk is responding`;
-  throw new ServiceError('k3s-does-not-stop', false, detail, true);
+  throw new ServiceError('k3s-does-not-stop', detail, { hasWaited: true });
 }
 
 /** Stops k3s and its containers. @throws ServiceError when k3s does not stop in time */
@@ -194,7 +194,9 @@ export async function forgetUnit(host: Host, kind: Kind): Promise<void> {
 }
 
 export function missingK3s(): ServiceError {
-  return new ServiceError('k3s-missing', true, 'k3s is not installed: run "clusterctl k3s enable"');
+  return new ServiceError('k3s-missing', 'k3s is not installed: run "clusterctl k3s enable"', {
+    isPermanent: true,
+  });
 }
 
 const systemctl = (host: Host, ...args: readonly string[]) =>
@@ -209,5 +211,5 @@ async function commanded(
 ): Promise<void> {
   const { exitCode, stderr, stdout } = await host.run(program, args, { timeoutMs });
   if (exitCode === 0) return;
-  throw new ServiceError('unexpected', false, `${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`);
+  throw new ServiceError('unexpected', `${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`);
 }

@@ -33,7 +33,8 @@ async function assertRecoverable(
   snapshot: string,
 ): Promise<void> {
   const traces = await tracesOf(host);
-  const failure = (reason: string, detail: string) => new ServiceError(reason, true, detail, true);
+  const failure = (reason: string, detail: string) =>
+    new ServiceError(reason, detail, { isPermanent: true, hasWaited: true });
   if (snapshot === '') {
     if (traces.isMember && isOf(view, installation)) return;
     throw failure(
@@ -100,7 +101,7 @@ async function prepareServer(host: Host, view: ClusterView, snapshot: string): P
   // The snapshot might be encrypted with an old token. If so, the coordinator switches to the current token after startup.
   const secret = await secretOfSnapshot(host, view, snapshot);
   if (secret === undefined)
-    throw new ServiceError('no-snapshot', false, `cannot read the snapshot ${snapshot}`, true);
+    throw new ServiceError('no-snapshot', `cannot read the snapshot ${snapshot}`, { hasWaited: true });
   const token = `${present.slice(0, present.lastIndexOf(':') + 1)}${secret}`;
   await writeServerFiles(host, token, serverConfig(placeOf(host, view), settingsIn(view), 'found'));
   // A restore requires k3s's own token file, even if the configuration specifies a different token file (k3s, pkg/cli/server).

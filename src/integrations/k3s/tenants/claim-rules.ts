@@ -65,7 +65,8 @@ const kindOfPod = `(params.spec.?hostUsers.orValue(true) ? 'own-ids' : 'user-nam
  * names, or be admitted in the same moment. So all pods are checked again when the claim is bound, which is seconds later.
  */
 function mounterRules(): readonly Manifest[] {
-  const [requests, forEach] = [claims('UPDATE'), 'Pod'];
+  const requests = claims('UPDATE');
+  const forEach = 'Pod';
   const isScheduled = `${annotationOf('object', selectedNode)}.hasValue()`;
   return [
     ...mutating('claim-mounters', {

@@ -130,7 +130,8 @@ export const volumeNameOf = (namespace: string, { name, path }: FolderClaim) =>
 
 /** The volume only points to the folder, and `Retain` keeps Kubernetes from ever deleting that. Nothing enforces the size. */
 export function claimManifests({ namespace }: Tenant, claim: FolderClaim): readonly Manifest[] {
-  const [volumeName, size] = [volumeNameOf(namespace, claim), { storage: '1Ti' }];
+  const volumeName = volumeNameOf(namespace, claim);
+  const size = { storage: '1Ti' };
   const both = { accessModes: ['ReadWriteMany'], storageClassName: '' };
   return [
     manifestOf('v1', 'PersistentVolume', volumeName, {

@@ -90,7 +90,8 @@ export class Namespaces {
       this.#arePoliciesProven = false;
       this.#resyncAtMs = view.wallMs;
     }
-    const [tenants, seen] = [tenantsIn(view), await this.#observe()];
+    const tenants = tenantsIn(view);
+    const seen = await this.#observe();
     const users = tenants.filter(({ kind }) => kind === 'user');
     for (const name of seen.accounts)
       if (name !== administratorAccount && !users.some(({ namespace }) => namespace === name))
@@ -142,7 +143,8 @@ export class Namespaces {
   /** @param isMissing applies the objects even if they have not changed */
   async #apply(manifests: readonly Manifest[], isMissing = false): Promise<void> {
     for (const each of manifests) {
-      const [path, text] = [`${collectionOf(each)}/${each.metadata.name}`, JSON.stringify(each)];
+      const path = `${collectionOf(each)}/${each.metadata.name}`;
+      const text = JSON.stringify(each);
       if (!isMissing && this.#applied.get(path) === text) continue;
       await this.#objects.apply(each);
       this.#applied.set(path, text);
@@ -154,11 +156,7 @@ export class Namespaces {
     const present = seen.namespaces.get(namespace);
     if (present && !isOf(tenant, present)) {
       const fix = `delete it, or hand it over with "kubectl label --overwrite namespace ${namespace} ${ownerLabel}=${id}"`;
-      throw new ServiceError(
-        'api-refused',
-        false,
-        `it does not belong to the ${kind} ${tenant.name}: ${fix}`,
-      );
+      throw new ServiceError('api-refused', `it does not belong to the ${kind} ${tenant.name}: ${fix}`);
     }
     const members = tenant.members.map(({ uid }) => uid);
     const before = present ? membersOf(present) : [];
@@ -225,7 +223,8 @@ export class Namespaces {
   async #close(present: KubeObject['metadata']): Promise<void> {
     const { name: namespace, labels, annotations, deletionTimestamp } = present;
     if (deletionTimestamp !== undefined) return;
-    const [id, name] = [Number(labels[ownerLabel]), annotations[nameAnnotation] ?? ''];
+    const id = Number(labels[ownerLabel]);
+    const name = annotations[nameAnnotation] ?? '';
     const nobody: Tenant = {
       kind: 'user',
       name,

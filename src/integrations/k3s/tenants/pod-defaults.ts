@@ -129,7 +129,8 @@ const ownIds = patch('variables.hasOwnIds', [
 
 /** The default of a LimitRange would refuse a container that requests more. */
 function defaultLimit(resource: string, gib: number): string {
-  const [request, usual] = [`c.resources.?requests[?'${resource}'].orValue('0')`, `'${gib}Gi'`];
+  const request = `c.resources.?requests[?'${resource}'].orValue('0')`;
+  const usual = `'${gib}Gi'`;
   const isLimited = `c.resources.?limits[?'${resource}'].or(object.spec.?resources.?limits[?'${resource}']).hasValue()`;
   const limit = `quantity(${request}).isGreaterThan(quantity(${usual})) ? ${request} : ${usual}`;
   return setInContainers(`/resources/limits/${resource}`, limit, `!${isLimited}`);

@@ -86,7 +86,7 @@ export async function missingAccountingStep(
     action(part, summary, () =>
       mutex.run(async () => {
         if (view.roleLease.stands(token)) return run();
-        throw new ServiceError('role-moved', false, 'accounting has moved to another node', true);
+        throw new ServiceError('role-moved', 'accounting has moved to another node', { hasWaited: true });
       }),
     );
   if (!(await registration.isSeen(host)) && !(await databaseAnswers(host)))

@@ -17,7 +17,8 @@ const states =
   'PENDING RUNNING SUSPENDED COMPLETED CANCELLED FAILED TIMEOUT NODE_FAIL PREEMPTED BOOT_FAIL DEADLINE OUT_OF_MEMORY'.split(
     ' ',
   );
-const [completed, failed] = [states.indexOf('COMPLETED'), states.indexOf('FAILED')];
+const completed = states.indexOf('COMPLETED');
+const failed = states.indexOf('FAILED');
 const noTask = 0xfffffffe;
 
 /** A job that slurmctld knows. Times are Unix times, or 0. `state` is -1 while it changes, as in COMPLETING. */

@@ -171,7 +171,7 @@ export async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
   const damaged = (why: string) => {
     const fix = 'move the file aside to start without accounting data';
     const detail = `cannot load ${files.accountingDump} (${why}): ${fix}`;
-    return new ServiceError('accounts-damaged', true, detail, true);
+    return new ServiceError('accounts-damaged', detail, { isPermanent: true, hasWaited: true });
   };
   await host.ensureFolder(work, { mode: 0o711 });
   try {
@@ -204,7 +204,7 @@ export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTi
   const roomBytes = await host.roomIn(folders.accounting, 'daemons');
   if (roomBytes !== undefined && roomBytes < accountsRoomBytesMin) {
     const detail = `not enough disk space under ${folders.accounting} to dump the accounting data: free some space`;
-    throw new ServiceError('accounts-no-room', false, detail, true);
+    throw new ServiceError('accounts-no-room', detail, { hasWaited: true });
   }
   await host.ensureFolder(work, { mode: 0o711 });
   try {
@@ -217,7 +217,7 @@ export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTi
     const content = (await host.readFile(`${text}.gz`)) ?? new Uint8Array();
     if (content.length > accountsBytesMax) {
       const detail = `the accounting dump is ${Math.ceil(content.length / 2 ** 20)} MiB, but at most ${accountsBytesMax / 2 ** 20} MiB can be copied with the queue: keep the records for fewer months, or run your own slurmdbd`;
-      throw new ServiceError('accounts-too-large', true, detail, true);
+      throw new ServiceError('accounts-too-large', detail, { isPermanent: true, hasWaited: true });
     }
     await host.writeFile(files.accountingDump, content, { mode: 0o600, owner: 'slurm' });
     return content.length;

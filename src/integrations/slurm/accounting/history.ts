@@ -43,7 +43,9 @@ export const usedHours = (host: Host, { seconds }: RequestOf<'slurm.hours'>) =>
 /** @throws Error for the user */
 export const loadOver = (host: Host, { isWeek }: RequestOf<'slurm.load'>, nowMs: number) =>
   recentLoad.get(String(isWeek), async () => {
-    const [endS, stepS, count] = [Math.floor(nowMs / 1000), isWeek ? 3600 : 600, isWeek ? 168 : 144];
+    const endS = Math.floor(nowMs / 1000);
+    const stepS = isWeek ? 3600 : 600;
+    const count = isWeek ? 168 : 144;
     const rows = (await linesOf(host, loadScript, [endS, stepS, count].map(String))).map(line =>
       line.split(' '),
     );

@@ -37,7 +37,8 @@ export class Registration {
   async missingStep(host: Host, view: ClusterView): Promise<Step | undefined> {
     if (await this.isSeen(host)) return undefined;
     const wait = waiting('registered', 'waiting for slurmctld to register with slurmdbd');
-    const [pid, daemons] = [await pidOf(host, slurmctld), await daemonsOn(host)];
+    const pid = await pidOf(host, slurmctld);
+    const daemons = await daemonsOn(host);
     if (pid === undefined || !isServing(view) || !(await sendsRecords(host))) return wait;
     // Only a registration sets the protocol version. A cluster that was added with sacctmgr has the version 0.
     const query = ['sacctmgr', '--noheader', '--parsable2', 'show', 'cluster', 'format=cluster,rpc'] as const;
@@ -56,6 +57,6 @@ export class Registration {
         stopDaemon(host, slurmctld, controllerStopTimeoutMs),
       );
     const detail = `jobs are not recorded, because slurmctld does not register with slurmdbd: see ${files.accountingLog}`;
-    return failure('registered', detail, new ServiceError('not-recording', false, detail, true));
+    return failure('registered', detail, new ServiceError('not-recording', detail, { hasWaited: true }));
   }
 }

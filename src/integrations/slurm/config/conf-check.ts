@@ -34,7 +34,7 @@ export async function faultIn(host: Host, text: string): Promise<string> {
     const { exitCode, stdout, stderr } = await host.run('env', parse, { timeoutMs: commandTimeoutMs });
     if (exitCode === 0) return await contradictionIn(host);
     if (exitCode < 0)
-      throw new ServiceError('unexpected', false, `cannot check the SLURM settings: ${stderr}`, true);
+      throw new ServiceError('unexpected', `cannot check the SLURM settings: ${stderr}`, { hasWaited: true });
     const output = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
     return oneLine(output.replace(/^Unable to process configuration.*/m, ''));
   } finally {

@@ -26,10 +26,8 @@ const scripts = (failoverS: number) => ({
 export async function keepLocalCommands(host: Host, failoverS: number): Promise<void> {
   for (const [path, text] of Object.entries(scripts(failoverS)))
     await generate(host, { path, text, mode: 0o755 });
-  const [local, packaged] = [
-    await host.listFolder(folder),
-    (name: string) => host.versionOf(`/usr/bin/${name}`),
-  ];
+  const local = await host.listFolder(folder);
+  const packaged = (name: string) => host.versionOf(`/usr/bin/${name}`);
   const link = async (name: string, target: string) => {
     // The agent's own /usr is read-only.
     if (!local.includes(name)) await runUnconfined(host, ['ln', '-s', target, `${folder}/${name}`]);

@@ -97,7 +97,8 @@ export function accountingFromStart(view: ClusterView, isFifo = false): Decision
 
 /** Turns on an accounting that is pending, once the controller serves on a member that can run it. */
 export function pendingAccounting(view: ClusterView): Decision[] {
-  const [settings, holder] = [settingsIn(view), controllerNode(view)];
+  const settings = settingsIn(view);
+  const holder = controllerNode(view);
   const { pending, ...accounting } = settings.accounting;
   if (!pending || !holder || !canAccount(holder) || !isServing(view) || unreadableSettings(view)) return [];
   return [

@@ -224,7 +224,7 @@ async function pausedStep(
     return waiting('answering', `slurmctld is paused: ${why}`);
   // The other members see this node as alive, so the role moves only if this node asks for it.
   const detail = `slurmctld is paused, because the leader does not confirm this node's role in time: check its disk and network`;
-  return failure('answering', why, new ServiceError('unconfirmed', false, detail, true));
+  return failure('answering', why, new ServiceError('unconfirmed', detail, { hasWaited: true }));
 }
 
 /** The next step needed before slurmctld can start with the previous controller's state; undefined if none is needed. */
@@ -297,8 +297,9 @@ async function takeOver(
   }
   const { copy, missed, silent } = await copies.newestFrom(present, takeOverTimeoutMs);
   const mayHaveNewer = silent.length > 0 && view.roleLease.knownForMs(assignment.token) < silentCopyTimeoutMs;
-  if (missed.length > 0 || mayHaveNewer) throw new ServiceError('newer-copy', false, newerCopyText, true);
-  if (!copy && previous) throw new ServiceError('no-copy', false, noCopyText, true);
+  if (missed.length > 0 || mayHaveNewer)
+    throw new ServiceError('newer-copy', newerCopyText, { hasWaited: true });
+  if (!copy && previous) throw new ServiceError('no-copy', noCopyText, { hasWaited: true });
   return copy?.token;
 }
 

@@ -77,7 +77,7 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
 
 function expired(): ServiceError {
   const why = 'this node lost contact with a majority of the voters, so slurmctld must not run here';
-  return new ServiceError('lease-expired', false, why, true);
+  return new ServiceError('lease-expired', why, { hasWaited: true });
 }
 
 async function startAnswering(host: Host, start: Start): Promise<void> {
@@ -135,7 +135,7 @@ export async function awaitController(host: Host): Promise<void> {
     const file = missingFile.exec(log.slice(log.lastIndexOf('\n') + 1).slice(0, logLineLengthMax))?.[1];
     if (file === undefined) return false;
     const detail = `slurmctld needs ${file}, which does not exist`;
-    throw new ServiceError('conf-file-missing', false, detail, true);
+    throw new ServiceError('conf-file-missing', detail, { hasWaited: true });
   });
 }
 
@@ -179,7 +179,8 @@ export async function stopController(host: Host, extendLease = async () => true)
 }
 
 /** Time for the requests that are under way, and the longest time for which new ones are refused. */
-const [lastRequestsMs, refusalS] = [300, 20];
+const lastRequestsMs = 300;
+const refusalS = 20;
 
 async function terminate(host: Host, pid: number, extendLease: () => Promise<boolean>): Promise<boolean> {
   await host.signal(pid, 'SIGTERM');
@@ -213,5 +214,5 @@ export async function diskProblem(host: Host): Promise<ServiceError | undefined>
     (await host.roomIn(folders.state, 'daemons')) ?? (await host.roomIn(folders.stateParent, 'daemons'));
   if (roomBytes === undefined || roomBytes >= stateRoomBytesMin) return undefined;
   const detail = `the disk containing ${folders.state} is full, so slurmctld cannot save its queue: free some space`;
-  return new ServiceError('state-disk-full', true, detail);
+  return new ServiceError('state-disk-full', detail, { isPermanent: true });
 }

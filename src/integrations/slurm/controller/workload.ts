@@ -99,7 +99,9 @@ export function allocationsFrom(text: string): Allocation[] {
         (sum, [, each]) => sum + Number(each),
         0,
       );
-    const [cores, memoryMib, gpus] = [number('CPUAlloc'), number('AllocMem'), gpusIn('GresUsed')];
+    const cores = number('CPUAlloc');
+    const memoryMib = number('AllocMem');
+    const gpus = gpusIn('GresUsed');
     const state = wordIn(line, 'State');
     const takesJobs =
       /^(IDLE|MIXED)/.test(state) && !/DRAIN|NOT_RESPONDING|RESERVED|MAINT|INVALID/.test(state);

@@ -122,7 +122,7 @@ export async function startDaemon(
   if (exitCode === 0 && (await waitUntil(host, times, isRunning))) return;
   const logged = await logEnd(host, log, logLength);
   if (exitCode < 0 || (exitCode === 0 && !/fatal|error/i.test(logged) && (await hasProcess(host, daemon))))
-    throw new ServiceError(slowStart, false, `${program} is slow to start: the machine may be overloaded`);
+    throw new ServiceError(slowStart, `${program} is slow to start: the machine may be overloaded`);
   const printed = await journalOf(host, unit);
   throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || stderr);
 }
@@ -194,15 +194,15 @@ export async function awaitAnswer(
   if (isReady) return;
   // The daemon may be replaying its log after a crash, or updating its tables.
   const detail = `${daemon.program} is not responding yet: see ${daemon.log}`;
-  throw new ServiceError(`${daemon.program}-silent`, false, detail, true);
+  throw new ServiceError(`${daemon.program}-silent`, detail, { hasWaited: true });
 }
 
 /** Returns an error that explains why a daemon exited, based on the last lines of its log. */
 export async function deathOf(host: Host, daemon: Daemon): Promise<ServiceError> {
   const tail = (await logEnd(host, daemon.log)).trim().split('\n').slice(-logTailLines).join('\n');
-  const { reason, permanent, message } = errorFrom(attempt(daemon), fatalLineOf(tail));
+  const { reason, isPermanent, message } = errorFrom(attempt(daemon), fatalLineOf(tail));
   // Do not retry in this pass, because waiting will not bring the daemon back.
-  return new ServiceError(reason, permanent, message, true);
+  return new ServiceError(reason, message, { isPermanent, hasWaited: true });
 }
 
 /**
@@ -231,7 +231,7 @@ export async function killDaemon(host: Host, { program }: Daemon, pid: number): 
   const times = { timeoutMs: stopDaemonTimeoutMs, pollMs: stopPollMs };
   if (await waitUntil(host, times, async () => !(await host.isRunning(pid, program)))) return;
   const detail = `${program} (process ${pid}) did not stop after SIGKILL: check whether its disk is responding`;
-  throw new ServiceError('daemon-does-not-stop', false, detail);
+  throw new ServiceError('daemon-does-not-stop', detail);
 }
 
 function attempt({ program, log }: Daemon): string {

@@ -25,7 +25,7 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
   if (exitCode === 0) return;
   const fix = `move ${due.map(fileOf).join(', ')} aside, then run "systemctl mask ${due.join(' ')}"`;
   const detail = `cannot mask SLURM's systemd units (${stderr.trim()}): ${fix}`;
-  throw new ServiceError('unit-not-masked', false, detail, true);
+  throw new ServiceError('unit-not-masked', detail, { hasWaited: true });
 }
 
 /** Allows systemd to start the packaged units again. */

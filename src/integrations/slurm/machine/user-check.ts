@@ -49,7 +49,10 @@ export function userWatch(counterparts: Counterparts): Check {
   let usersVersion: number | undefined;
   return async (host, view) => {
     // The users controller reports on the users of the cluster, also while it is still creating or deleting one.
-    if (usersVersion !== view.settings.users?.version) [found, isDue] = [[], every(userCheckMs)];
+    if (usersVersion !== view.settings.users?.version) {
+      found = [];
+      isDue = every(userCheckMs);
+    }
     usersVersion = view.settings.users?.version;
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};

@@ -67,7 +67,8 @@ async function rowsOf(host: Host, source: 'squeue' | 'sacct', id: string): Promi
   const keys = (Object.keys(fields) as Field[]).filter(
     key => fields[key][column] !== '' && offered?.includes(fields[key][column]) !== false,
   );
-  const [names, end] = [keys.map(key => fields[key][column]), `z${randomUUID()}`];
+  const names = keys.map(key => fields[key][column]);
+  const end = `z${randomUUID()}`;
   const text = await (source === 'squeue'
     ? ask(host, ['squeue', '-h', '--all', '--states=all', `--job=${id}`], {
         SQUEUE_FORMAT2: names.map(name => `${name}:${end}`).join(),

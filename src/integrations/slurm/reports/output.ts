@@ -5,7 +5,8 @@ import { readScript } from '../../../host/scripts.ts';
 import { runAsUser } from '../../../host/systemd.ts';
 import type { AnswerTo, RequestOf } from '../../../model/requests.ts';
 
-const [bytesMax, linesMax] = [16_384, 20];
+const bytesMax = 16_384;
+const linesMax = 20;
 const script = readScript(new URL('./output.sh', import.meta.url));
 
 /** A progress bar rewrites its line after a carriage return, and colours are escape sequences (ECMA-48, section 5.4). Pure. */

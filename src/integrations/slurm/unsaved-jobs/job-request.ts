@@ -25,7 +25,9 @@ export function jobRequestFrom(text: string): JobRequest | undefined {
   });
   const fields = new Map(lines);
   const textOf = (field: string) => fields.get(field) ?? '';
-  const [request, userId, groupId] = [textOf('request'), textOf('user_id'), textOf('group_id')];
+  const request = textOf('request');
+  const userId = textOf('user_id');
+  const groupId = textOf('group_id');
   if (!/^[0-9a-f]{32}$/.test(request) || !/^\d+ \d+$/.test(`${userId} ${groupId}`)) return undefined;
   return {
     request,

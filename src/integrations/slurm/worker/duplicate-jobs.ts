@@ -17,7 +17,7 @@ export async function restartDuplicateJobs(host: Host, name: string): Promise<vo
   const completing = () => squeue(host, '--states', 'completing', '--nodelist', name, '--format', '%A');
   if (!(await waitUntil(host, times, async () => (await completing()).trim() === ''))) {
     const detail = `jobs on ${name} have not ended yet: run "squeue -w ${name}"`;
-    throw new ServiceError('jobs-completing', false, detail, true);
+    throw new ServiceError('jobs-completing', detail, { hasWaited: true });
   }
   const waiting = await squeue(host, '--states', 'pending', '--format', '%A %r');
   const held = [...waiting.matchAll(/^ *(\d+) launch failed requeued held/gm)];

@@ -9,7 +9,8 @@ import { folders } from '../names.ts';
 /** As long as SLURM itself waits for a script to start: BatchStartTimeout and MessageTimeout. */
 const graceMs = 2 * messageTimeoutS * 1000;
 /** The numbers of these steps in the names of slurmstepd's sockets (slurm.h). */
-const [externStep, batchStep] = [0xfffffffc, 0xfffffffb];
+const externStep = 0xfffffffc;
+const batchStep = 0xfffffffb;
 
 export class LostEndings {
   /** When each run of a job was first seen without its script. */

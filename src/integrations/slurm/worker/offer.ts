@@ -104,7 +104,9 @@ async function operatorsLines(
   const unknown = lines.find(({ name }) => !known.includes(name));
   if (unknown) {
     const fix = `add GresTypes=${gresTypes},${unknown.name} to "extra" with "clusterctl config edit"`;
-    throw new ServiceError('bad-gres', true, `${files.gresConf} lists an unknown resource: ${fix}`);
+    throw new ServiceError('bad-gres', `${files.gresConf} lists an unknown resource: ${fix}`, {
+      isPermanent: true,
+    });
   }
   if (!detects(text) || lines.some(({ name }) => name === 'gpu')) return lines;
   const isDivided = gpusOf(host).latest.some(each => each.isDivided && each.problem === '');

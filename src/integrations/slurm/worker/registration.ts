@@ -93,20 +93,19 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     if (state === 'invalid_reg')
       throw new ServiceError(
         'node-not-usable',
-        false,
         `the controller rejects the resources of ${name} (${node.reason}): it registers again when it is idle`,
-        true,
+        { hasWaited: true },
       );
     const fix = `check the reason with "scontrol show node ${name}", then run "scontrol update nodename=${name} state=resume"`;
     const detail = `the controller reports ${name} as ${state}: ${fix}`;
-    throw new ServiceError('node-not-usable', needsOperator.test(state), detail);
+    throw new ServiceError('node-not-usable', detail, { isPermanent: needsOperator.test(state) });
   });
   if (isRegistered) return;
   // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Job steps
   // survive the restart, because they are separate processes.
   await stopDaemon(host, slurmd);
   const detail = `the controller does not list ${name} although slurmd is running: the agent is restarting slurmd`;
-  throw new ServiceError('not-registered', false, detail, true);
+  throw new ServiceError('not-registered', detail, { hasWaited: true });
 }
 
 /** Returns slurmctld's record for this node, or undefined if there is none. @throws ServiceError when slurmctld does not respond */

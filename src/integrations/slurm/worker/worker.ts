@@ -60,7 +60,11 @@ export async function missingWorkerStep(
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
   const mismatch = own ? uidProblem(view, own) : '';
   if (mismatch !== '')
-    return failure('slurmd', 'the UIDs differ', new ServiceError('uid-mismatch', true, mismatch));
+    return failure(
+      'slurmd',
+      'the UIDs differ',
+      new ServiceError('uid-mismatch', mismatch, { isPermanent: true }),
+    );
   await keepOriginals(host, key);
   // Keep the old munge key until the controller has switched to the new one. If this node switched first, it could not decode messages from
   // slurmctld, and SLURM would delay its jobs for three minutes.
@@ -109,12 +113,14 @@ export async function missingWorkerStep(
 async function startBlocker(host: Host, view: ClusterView, controller: ViewNode): Promise<Step | undefined> {
   if ((await host.which('slurmd')) === undefined)
     return failure('slurmd', 'slurmd is not installed', missingProgram('slurmd', 'slurmd'));
-  const [here, there] = [versionOf(ownNode(view)), versionOf(controller)];
-  const [release, wanted] = [releaseOf(here), releaseOf(there)];
+  const here = versionOf(ownNode(view));
+  const there = versionOf(controller);
+  const release = releaseOf(here);
+  const wanted = releaseOf(there);
   if (release !== undefined && wanted !== undefined && !accepts(wanted, release)) {
     const what = `slurmd ${here} is incompatible with slurmctld ${there} on ${controller.name}`;
     const fix = `install SLURM ${wanted} on this machine, then run "systemctl restart node-agent"`;
-    const mismatch = new ServiceError('version-mismatch', true, `${what}: ${fix}`);
+    const mismatch = new ServiceError('version-mismatch', `${what}: ${fix}`, { isPermanent: true });
     return failure('slurmd', 'the SLURM versions are incompatible', mismatch);
   }
   // Without the home folders, jobs would fail.

@@ -62,7 +62,7 @@ const status = (message: string) => JSON.stringify({ kind: 'Status', status: 'Fa
 const fails = (call: Promise<unknown>, reason: string, message: string | RegExp) =>
   assert.rejects(call, (error: unknown) => {
     assert.ok(error instanceof ServiceError, `${error}`);
-    assert.deepEqual([error.reason, error.permanent, error.hasWaited], [reason, false, true]);
+    assert.deepEqual([error.reason, error.isPermanent, error.hasWaited], [reason, false, true]);
     if (typeof message === 'string') assert.equal(error.message, message);
     else assert.match(error.message, message);
     return true;

@@ -119,9 +119,9 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
   const api = (): MemoryKube => {
     world.advance();
     if (world.isUp(machine)) return kube;
-    throw new ServiceError('api-unreachable', false, 'connect ECONNREFUSED 127.0.0.1:6443', true);
+    throw new ServiceError('api-unreachable', 'connect ECONNREFUSED 127.0.0.1:6443', { hasWaited: true });
   };
-  const refused = (why: string) => new ServiceError('api-refused', false, why, true);
+  const refused = (why: string) => new ServiceError('api-refused', why, { hasWaited: true });
   const seen = (node: NodeObject): KubeNode => {
     const nowMs = world.nowMs();
     const ready = kube.isReady(node, nowMs);
@@ -186,7 +186,7 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
       const why = world.removeMember(id);
       if (why === etcdErrors.notEnoughStarted) throw refused(why);
       if (why !== '' && why !== etcdErrors.notFound)
-        throw new ServiceError('api-unreachable', false, why, true);
+        throw new ServiceError('api-unreachable', why, { hasWaited: true });
     },
   };
 }
