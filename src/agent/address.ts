@@ -22,7 +22,7 @@ loopback.addAddress('::1', 'ipv6');
 
 /** Also recognises IPv4-mapped addresses such as `::ffff:127.0.0.1`, which dual-stack sockets report. */
 export function isLoopbackAddress(ip: string): boolean {
-  return isWithin(loopback, ip.replace(/^::ffff:/, ''));
+  return ip === 'localhost' || isWithin(loopback, ip.replace(/^::ffff:/, ''));
 }
 
 /**

@@ -14,15 +14,18 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'home',
+    needsNetwork: true,
     flags: { replicated: 'Replicate the home folders of a new cluster from the start.' },
     create: async context => (await import('../controllers/homes/homes.ts')).homesController(context),
   },
   {
     name: 'logins',
+    needsNetwork: true,
     create: async context => (await import('../controllers/logins/logins.ts')).loginsController(context),
   },
   {
     name: 'namespaces',
+    needsNetwork: true,
     create: async context =>
       (await import('../controllers/namespaces/namespaces.ts')).namespacesController(context),
   },
@@ -38,6 +41,7 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'health',
+    needsNetwork: true,
     create: async context => (await import('../controllers/health/health.ts')).healthController(context),
   },
   {
@@ -58,6 +62,7 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'upgrade',
+    needsNetwork: true,
     create: async context => (await import('../operations/upgrade/upgrade.ts')).upgradeController(context),
   },
   {
@@ -67,6 +72,7 @@ export const definitions: readonly Definition[] = [
   // After the services, so that a removed member closes their ports before it deletes its firewall.
   {
     name: 'firewall',
+    needsNetwork: true,
     create: async context =>
       (await import('../controllers/firewall/firewall.ts')).firewallController(context),
   },

@@ -8,6 +8,7 @@ import type { Assignment, ClusterState, Drain, SavedRecord } from './state/clust
 import type { CommandOf } from './state/command.ts';
 import type { Storage } from './state/storage.ts';
 import type { Upgrade, UpgradeProgress } from './state/upgrade.ts';
+import type { Clocks } from './time.ts';
 
 /** A member's state as seen by this agent. */
 export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
@@ -61,7 +62,7 @@ export interface RoleLeaseView {
 }
 
 /** The only source of cluster state for a controller. The committed parts are identical on all nodes at the same log index. */
-export interface ClusterView {
+export interface ClusterView extends Clocks {
   readonly clusterId: string;
   /**
    * IDs of the clusters that this cluster was recovered from. Any data that a machine still has from those clusters is treated as this
@@ -83,8 +84,7 @@ export interface ClusterView {
    * A newer version may have stored them, so only the model reads them, with a function for each section such as `settingsIn`.
    */
   readonly settings: Readonly<Record<string, { readonly version: number; readonly settings: unknown }>>;
-  /** This node's wall-clock time, in milliseconds since the Unix epoch. */
-  readonly wallMs: number;
+
   /**
    * Whether the leader has confirmed within the last few seconds that this view includes every committed log entry.
    * False until the first confirmation after the agent has started. Always false on observers, which the leader does not contact.
@@ -175,9 +175,6 @@ export type Decision =
       readonly outcome: OperationView['outcome'];
       readonly reason: string;
     };
-
-/** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
-export const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);
 
 /** A secret that an operator has given as text; empty if there is none. */
 export const secretText = ({ secret }: ClusterView, name: string): string =>

@@ -3,6 +3,7 @@
 import { textOrEmpty } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { isHere } from '../model/drains.ts';
+import { isNear } from '../model/time.ts';
 import type { ClusterView } from '../model/view.ts';
 import type { Counterparts } from './counterparts.ts';
 
@@ -37,21 +38,21 @@ export class ClockCheck {
     const nowMs = wallMs();
     const sinceStartMs = monotonicMs();
     const offsetMs = nowMs - sinceStartMs;
-    const isNear = (other: number | undefined) =>
-      other !== undefined && Math.abs(other - offsetMs) < toleranceMs;
+    const isSameOffset = (other: number | undefined) =>
+      other !== undefined && isNear(other, offsetMs, toleranceMs);
     const savedMs = Number(await textOrEmpty(host, file)) || nowMs;
     const isSteady =
       this.#trustedOffsetMs === undefined
         ? nowMs > savedMs - toleranceMs && nowMs < savedMs + gapMsMax
-        : isNear(this.#trustedOffsetMs);
+        : isSameOffset(this.#trustedOffsetMs);
     if (isSteady) this.#jump = undefined;
-    else if (!isNear(this.#jump?.offsetMs)) this.#jump = { offsetMs, sinceMs: sinceStartMs };
+    else if (!isSameOffset(this.#jump?.offsetMs)) this.#jump = { offsetMs, sinceMs: sinceStartMs };
     if (this.#jump && sinceStartMs - this.#jump.sinceMs < settleMs) return undefined;
     const others = view.nodes.filter(each => each.id !== view.self.id && isHere(each));
     const answers = await Promise.all(others.map(each => counterparts.ask(each, 'member.clock', null)));
     const times = [nowMs, ...answers.filter(each => each !== undefined)];
-    if (2 * times.filter(each => Math.abs(each - nowMs) < toleranceMs).length <= times.length)
-      return undefined;
+    const agreeing = times.filter(each => isNear(each, nowMs, toleranceMs));
+    if (agreeing.length <= times.length / 2) return undefined;
     this.#trustedOffsetMs = offsetMs;
     // On a full disk, deleting old files is most urgent. Without the file, the next start only waits longer.
     await host.writeFile(file, String(Math.round(nowMs)), { mode: 0o600 }).catch(error => {

@@ -16,6 +16,8 @@ export interface Definition {
   readonly software?: Software;
   /** Set if the controller's roles also run on a machine without systemd, because they start no program. */
   readonly needsNoSystemd?: true;
+  /** Set if the controller leaves the machine alone while the agent listens on a loopback address, as in a test. */
+  readonly needsNetwork?: true;
   /** Maps each flag to its description. A flag is set with `integrations.NAME.FLAG` in node.yaml, and is false by default. */
   readonly flags?: Readonly<Record<string, string>>;
   /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for the folder in log messages. */
@@ -55,12 +57,16 @@ export interface Context {
   readonly configDir: string;
   /** The agent's ports for people: the local web page, unless it is disabled, and the page and admin API on the tailnet. */
   readonly ports: { readonly httpPort: number | undefined; readonly remotePort: number };
+  /** Whether the agent listens on a loopback address. That never changes while it runs. */
+  readonly isOnLoopback: boolean;
   /** The `peers` of node.yaml, as HOST:PORT. */
   readonly peers: readonly string[];
   /** The path of tailscaled's socket. */
   readonly tailscaled: string;
   readonly flag: (name: string) => boolean;
   readonly retry: Retry;
+  /** The clocks of the view, for work outside a pass. */
+  readonly nowMs: () => number;
   readonly wallMs: () => number;
   /** Resolves with the wall-clock time if it is safe to delete by (clock-check.ts), and with undefined otherwise. */
   readonly trustedMs: (host: Host) => Promise<number | undefined>;

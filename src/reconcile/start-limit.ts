@@ -1,11 +1,11 @@
 // Slows down a step that a role needs again and again, such as the start of a daemon that keeps exiting.
 
+import { backoffMs } from '../host/backoff.ts';
 import type { ServiceReport } from '../model/report.ts';
 import { ServiceError } from '../model/service-error.ts';
 import { failure, type Step } from './step.ts';
 
-const firstDelayMs = 5000;
-const delayMsMax = 300_000;
+const backoff = { firstMs: 5000, maxMs: 300_000 };
 /** The count starts again once the role is ready this long after the last attempt. */
 const lastingMs = 30_000;
 
@@ -20,9 +20,9 @@ export class StartLimit {
     const { limit, summary, part } = step;
     if (!limit) return step;
     const known = this.#attempts.get(summary);
-    const { count = 0, atMs = 0 } = known?.goal === limit.goal ? known : {};
-    const delayMs = count < limit.burst ? 0 : Math.min(delayMsMax, firstDelayMs * 2 ** (count - limit.burst));
-    if (Math.abs(nowMs - atMs) >= delayMs) {
+    const { count = 0, atMs = Number.NEGATIVE_INFINITY } = known?.goal === limit.goal ? known : {};
+    const delayMs = count < limit.burst ? 0 : backoffMs(backoff, count - limit.burst);
+    if (nowMs - atMs >= delayMs) {
       this.#attempts.set(summary, { goal: limit.goal, count: count + 1, atMs: nowMs });
       return step;
     }
@@ -37,6 +37,6 @@ export class StartLimit {
   /** Call this when the role is ready. */
   succeeded(nowMs: number): void {
     for (const [summary, { atMs }] of this.#attempts)
-      if (Math.abs(nowMs - atMs) >= lastingMs) this.#attempts.delete(summary);
+      if (nowMs - atMs >= lastingMs) this.#attempts.delete(summary);
   }
 }

@@ -270,10 +270,10 @@ export class FleetWorld {
       upgradeController({
         dataDir,
         retry: attempt => attempt(),
-        wallMs: () => 1_700_000_000_000 + Math.floor(timeline.nowMs),
+        nowMs: () => timeline.nowMs,
         view: async () => (machine.agent ?? assert.fail(machine.name)).view(),
       }),
-      rebootController({ dataDir }),
+      rebootController({ dataDir, isOnLoopback: false }),
       {
         name: 'removal',
         async withdraw() {

@@ -264,6 +264,7 @@ export class K3sWorld {
         dataDir: '/var/lib/clusteros',
         retry: attempt => attempt(),
         counterparts: this.#counterparts(name),
+        nowMs: () => this.world.timeline.nowMs,
         wallMs: this.k3s.nowMs,
       },
       clientOn(this.k3s, machine),

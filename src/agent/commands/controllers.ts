@@ -31,6 +31,8 @@ import { usageError } from '../start-error.ts';
 /** The parts of the agent that integrations use. */
 interface AgentParts {
   readonly copies: StateCopies;
+  readonly isOnLoopback: boolean;
+  readonly nowMs: () => number;
   readonly wallMs: () => number;
   /** Resolves when the agent has started. */
   readonly admin: Promise<AdminContext>;
@@ -42,15 +44,17 @@ const counterpartsOf = ({ admin }: AgentParts): Counterparts => ({
 });
 
 function contextOf(service: string, { values }: Config, parts: AgentParts, clock: ClockCheck): Context {
-  const { copies, wallMs, admin } = parts;
+  const { copies, isOnLoopback, nowMs, wallMs, admin } = parts;
   return {
     dataDir: values.dataDir,
     configDir: dirname(values.clusterKey),
     ports: { httpPort: httpPortOf(values), remotePort },
+    isOnLoopback,
     peers: values.peers,
     tailscaled: values['integrations.tailscale.socket'],
     flag: name => values[`integrations.${service}.${name}`] === true,
     retry: retryWithBackoff,
+    nowMs,
     wallMs,
     copies,
     counterparts: counterpartsOf(parts),
@@ -75,7 +79,10 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
   };
 }
 
-/** What remains of a controller without root or without systemd: as the leader, it still decides for the other members. */
+/** Nobody has set up this machine for a cluster, so nothing is taken from it when the agent leaves. */
+const withoutWithdrawal = ({ withdraw: _withdraw, ...controller }: Controller): Controller => controller;
+
+/** What remains of a controller that may not change this machine: as the leader, it still decides for the other members. */
 const withoutMachine = ({
   facts: _facts,
   resume: _resume,
@@ -99,10 +106,10 @@ export async function enabledControllers(
     file: join(config.values.dataDir, 'clock'),
     counterparts: counterpartsOf(parts),
     wallMs: parts.wallMs,
-    monotonicMs: () => performance.now(),
+    monotonicMs: parts.nowMs,
   });
   const canManage = process.geteuid?.() === 0 && (await hasSystemd(realHost()));
-  for (const { name, software, needsNoSystemd, create } of definitions) {
+  for (const { name, software, needsNoSystemd, needsNetwork, create } of definitions) {
     const setting = `integrations.${name}.enabled` as const;
     if (config.values[setting] === false) continue;
     const controller = await create(contextOf(name, config, parts, clock));
@@ -115,9 +122,11 @@ export async function enabledControllers(
       if (!canManage)
         throw usageError(`${setting} is true, but that needs root and systemd: change the setting to auto`);
     }
-    controllers.push(canManage || needsNoSystemd ? controller : withoutMachine(controller));
+    const lacksSystemd = !canManage && !needsNoSystemd;
+    const lacksNetwork = parts.isOnLoopback && needsNetwork;
+    controllers.push(lacksSystemd || lacksNetwork ? withoutMachine(controller) : controller);
   }
-  return controllers;
+  return parts.isOnLoopback ? controllers.map(withoutWithdrawal) : controllers;
 }
 
 interface CopyParts {

@@ -85,24 +85,26 @@ export async function start(config: Config): Promise<number> {
   const { promise: started, resolve: onStarted } = Promise.withResolvers<Started>();
   const whenAdmin = started.then(({ admin }) => admin);
   const copies = await openCopies(values.dataDir, { admin: whenAdmin, log, clocks });
-  const controllers = await enabledControllers(config, { admin: whenAdmin, copies, wallMs });
+  const isOnLoopback = isLoopbackAddress(hostOf(bind));
+  const controllers = await enabledControllers(config, {
+    admin: whenAdmin,
+    copies,
+    isOnLoopback,
+    nowMs,
+    wallMs,
+  });
   const pages = started.then(({ admin, transport }) => openPages(admin, transport, tailnet));
   const routes = pages.then(opened => opened.routes);
   await takeBackPort(node.host, bind, httpPortOf(values));
   const closeHttp = await openHttp(values, routes, why => log.warn({ event: 'http.failed' }, why));
   // The epoch must be on disk before the first packet is sent.
   const epoch = await raiseEpoch(values.dataDir);
-  const options = {
-    ...ownOptions(config, node),
-    address: bind,
-    epoch,
-    controllers,
-    onFatal: failure.reject,
-  };
+  const onFatal = failure.reject;
+  const options = { ...ownOptions(config, node), address: bind, epoch, controllers, onFatal };
   const parts = await startAgent(config, node, options, { tailnet, copies, started });
   const { admin, transport } = parts;
   const { agent } = admin;
-  logEvents(agent, node, failure.reject);
+  logEvents(agent, node, onFatal);
   if (tailnet) followTailnet(tailnet, agent, follows, portOf(bind));
   recordHistory(agent);
   followSchedule(admin);
@@ -110,9 +112,7 @@ export async function start(config: Config): Promise<number> {
   onStarted(parts);
   const closeAdmin = await serveAdmin(admin, values['admin.socket']);
   const { close: closePages } = await pages;
-  // Write the compile cache now, so that the next start can use it even if this process is killed.
-  flushCompileCache();
-  setInterval(trimMemory, trimIntervalMs).unref();
+  settleIn();
   log.info(
     { event: 'agent.started', id: identity.id, epoch, address: bind, version },
     `listening on ${bind}`,
@@ -190,10 +190,16 @@ async function startAgent(
   return { admin, transport, follower: new KeyFollower({ agent, keys, transport, setTimer }) };
 }
 
+function settleIn(): void {
+  // Write the compile cache now, so that the next start can use it even if this process is killed.
+  flushCompileCache();
+  setInterval(trimMemory, trimIntervalMs).unref();
+}
+
 /** Ends a user's program that has taken `port`. An agent that listens on localhost has no cluster, and so has no right to any port. */
 async function takeBackPort(host: Host, bind: string, port: number | undefined): Promise<void> {
-  if (port !== undefined && process.geteuid?.() === 0 && !isLoopbackAddress(hostOf(bind)))
-    await evictUsers(host, [port]);
+  const mayEvict = process.geteuid?.() === 0 && !isLoopbackAddress(hostOf(bind));
+  if (mayEvict && port !== undefined) await evictUsers(host, [port]);
 }
 
 /** The agent options that come from the configuration and the data folder. */

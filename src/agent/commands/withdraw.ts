@@ -18,7 +18,13 @@ export async function withdraw(config: Config, say: (line: string) => void): Pro
       'systemd is not running, so nothing was stopped or removed: boot this machine, and try again',
     );
   // `Controller.withdraw` uses neither the agent nor the copies.
-  const parts = { admin: new Promise<never>(() => {}), copies: {} as StateCopies, wallMs: Date.now };
+  const parts = {
+    admin: new Promise<never>(() => {}),
+    copies: {} as StateCopies,
+    isOnLoopback: false,
+    nowMs: () => performance.now(),
+    wallMs: Date.now,
+  };
   const controllers = await enabledControllers(config, parts, false);
   const failures: string[] = [];
   for await (const { name, isDone, text } of withdrawAll(controllers, realHost())) {

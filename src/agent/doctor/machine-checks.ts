@@ -3,7 +3,7 @@ import type { Host } from '../../host/host.ts';
 import { clockEarliestMs } from '../../host/limits.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
-import { hostOf } from '../address.ts';
+import { hostOf, isLoopbackAddress } from '../address.ts';
 import { KeyFileError, readClusterKey } from '../identity/cluster-key.ts';
 import { keyIdOf } from '../identity/cluster-keys.ts';
 import { doctorTimeoutMs } from '../limits.ts';
@@ -44,12 +44,12 @@ export async function clockFinding({ host, wallMs }: MachineInputs): Promise<Fin
 }
 
 export async function linkFinding({ host, interfaces, bind, tailscaled }: MachineInputs): Promise<Finding> {
-  if (!tailscaled && isLoopback(hostOf(bind)))
+  if (!tailscaled && isLoopbackAddress(hostOf(bind)))
     return skipped('link', 'the agent listens only on the loopback interface');
   const ips = [...interfaces()]
     .filter(([name]) => !isVirtual.test(name))
     .flatMap(([name, all]) =>
-      all.filter(ip => !isLoopback(ip) && !isLinkLocal(ip)).map(ip => `${ip} (${name})`),
+      all.filter(ip => !isLoopbackAddress(ip) && !isLinkLocal(ip)).map(ip => `${ip} (${name})`),
     );
   if (ips.length > 0) return ok('link', `addresses: ${ips.join(', ')}`);
   const cards = (await host.listFolder('/sys/class/net')).filter(name => !isVirtual.test(name));
@@ -133,7 +133,7 @@ export function* tailnetFindings(machine: MachineInputs, stage: Stage | undefine
   // All of 127.0.0.0/8 is on the loopback interface (RFC 1122, 3.2.1.3).
   else if (
     boundIps(machine).has(ip) ||
-    isLoopback(ip) ||
+    isLoopbackAddress(ip) ||
     /^(0\.0\.0\.0|::)$/.test(ip) ||
     !/^[\d.]+$|:/.test(ip)
   )
@@ -157,5 +157,4 @@ export async function keyFinding({ clusterKeyFile }: MachineInputs): Promise<Fin
   }
 }
 
-const isLoopback = (ip: string) => /^127\.|^::1$|^localhost$/.test(ip);
 const isLinkLocal = (ip: string) => /^169\.254\.|^fe80:/i.test(ip);

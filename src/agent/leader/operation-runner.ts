@@ -1,5 +1,6 @@
 // On the leader, runs the steps of the operations in src/operations, and records their progress in the log.
 
+import { backoffMs } from '../../host/backoff.ts';
 import { blockerOf, conflictText } from '../../model/claims.ts';
 import type { OperationKind, OperationOf, OperationStep } from '../../model/operations.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
@@ -12,8 +13,8 @@ import type { Agent } from '../agent.ts';
 
 type Running = OperationOf<OperationKind>;
 
-const pollMs = 1000;
-const retryMsMax = 60_000;
+/** A step that waits is asked again after `firstMs`. Only errors make the delay longer. */
+const backoff = { firstMs: 1000, maxMs: 60_000 };
 /** How long a step may wait for what other operations hold. */
 const queueLimitMs = 30 * dayMs;
 /** How long an operation that is being stopped may try to put things back. */
@@ -71,7 +72,7 @@ class Run {
         ? await this.#undo(operation, stop)
         : await (recorded.state === 'pending' ? this.#begin(operation) : this.#run(operation, step));
       if (hasAdvanced) continue;
-      const delayMs = Math.min(retryMsMax, pollMs * 2 ** this.#attempt.errors);
+      const delayMs = backoffMs(backoff, this.#attempt.errors);
       await this.#agent.until(
         () => this.#operation?.stop?.reason !== stop?.reason || !this.#operation,
         delayMs,

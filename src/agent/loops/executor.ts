@@ -1,6 +1,7 @@
 // Runs the reconciler for one role group on this machine. A pass runs periodically and after each change. Passes never overlap.
 
 import { isDeepStrictEqual } from 'node:util';
+import { backoffMs } from '../../host/backoff.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import type { k3sIntegration } from '../../integrations/k3s/k3s.ts';
 import type { slurmIntegration } from '../../integrations/slurm/slurm.ts';
@@ -131,7 +132,8 @@ export class Executor {
       group.watch ? Math.min(calmIntervalMs, this.#calmMs / 4) : 0,
     );
     if (isSettled) this.#rest(group.restMs?.() ?? usualMs, seen);
-    else this.#rest(Math.min(crashDelayMsMax, reconcileSoonMs * 2 ** this.#crashes), undefined);
+    else
+      this.#rest(backoffMs({ firstMs: reconcileSoonMs, maxMs: crashDelayMsMax }, this.#crashes), undefined);
   }
 
   /** Returns the group's reports after a pass has thrown. They keep their conditions, such as that the machine has a copy of some data. */

@@ -9,7 +9,7 @@ import { decidePhases } from '../../model/availability.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
-import { type ClusterView, type Decision, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView, Decision } from '../../model/view.ts';
 import { decideStorageMove } from '../../operations/move-storage.ts';
 import { decideReboots } from '../../operations/reboot/reboot.ts';
 import { decideDepartures } from '../../operations/rename-member.ts';
@@ -17,6 +17,7 @@ import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
 import { withdrawAll } from '../../reconcile/withdraw.ts';
 import { aloneSettleMs, passGraceMs, progressDelayMs, releaseSeenMs, settleMs } from '../limits.ts';
+import { ClockJumps } from '../runtime/clock-jumps.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import { Absences } from './absences.ts';
@@ -36,6 +37,7 @@ export class ServiceReconciler {
   readonly #context: AgentContext;
   readonly #executors: readonly Executor[];
   readonly #roleLease: RoleLease;
+  readonly #clockJumps: ClockJumps;
   readonly absences: Absences;
   readonly generation: ObservedGeneration;
   readonly #reports = new Map<string, readonly ServiceReport[]>();
@@ -54,6 +56,7 @@ export class ServiceReconciler {
     this.#context = context;
     this.#startedAtMs = environment.nowMs();
     this.#nodesSettledAtMs = this.#startedAtMs + settleMs;
+    this.#clockJumps = new ClockJumps(environment);
     this.absences = new Absences(() => environment.nowMs());
     this.generation = new ObservedGeneration(context, () => this.#cancelPublishing && this.#publishReports());
     this.#roleLease = openRoleLease({
@@ -89,7 +92,9 @@ export class ServiceReconciler {
   }
 
   view(): ClusterView {
-    return clusterViewFrom(this.#context, this.#roleLease, (id, state) => this.absences.awayMs(id, state));
+    return clusterViewFrom(this.#context, this.#clockJumps.read(), this.#roleLease, (id, state) =>
+      this.absences.awayMs(id, state),
+    );
   }
 
   /** Returns the reachable agents that have the same cluster key but belong to another cluster. */
@@ -165,7 +170,7 @@ export class ServiceReconciler {
   async withdraw(): Promise<void> {
     const { options, environment, log } = this.#context;
     await this.#closeExecutors();
-    if (isOnLoopback(this.view())) return;
+
     for await (const { name, isDone, text } of withdrawAll(options.controllers, environment.host)) {
       const outcome = isDone
         ? `stopped the cluster's ${name} service and removed its configuration`

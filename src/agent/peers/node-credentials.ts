@@ -1,4 +1,6 @@
 // Issues this node's certificates, one for each cluster key in use, and renews them when necessary.
+
+import { isNear } from '../../model/time.ts';
 import { type Credentials, issueCredentials } from '../identity/certificates.ts';
 import { type ClusterKeys, keyIdOf } from '../identity/cluster-keys.ts';
 import type { Identity } from '../identity/identity.ts';
@@ -23,7 +25,7 @@ export function credentialsOf(identity: Identity, keys: ClusterKeys, wallMs: () 
   const credentialsFor = async (key: Uint8Array): Promise<Credentials> => {
     const keyId = keyIdOf(key);
     const known = issued.get(keyId);
-    if (known && Math.abs(wallMs() - known.issuedAtMs) < certificateRenewMs) return known;
+    if (known && isNear(wallMs(), known.issuedAtMs, certificateRenewMs)) return known;
     const credentials = await issueCredentials(key, identity, wallMs());
     issued.set(keyId, credentials);
     return credentials;

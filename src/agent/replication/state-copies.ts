@@ -1,6 +1,7 @@
 // Replicates the state folder of one exclusive role. The standbys fetch each new version from the node that holds the role. A node that
 // takes over the role installs the newest copy.
 import type { ManifestPart } from '../../api/gen/clusteros/v1/ManifestPart.ts';
+import { backoffMs } from '../../host/backoff.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import type { Copies, CopyName, FolderRules } from '../../reconcile/copies.ts';
 import { releaseAckMs, stateLongPollMs, stateRetryMaxMs, stateRetryMs, stateSilenceMs } from '../limits.ts';
@@ -177,7 +178,7 @@ export class StateCopies implements Copies {
   async #copyFrom(holder: PeerAddress): Promise<void> {
     const { link, setTimer, onProblem } = this.#options;
     let problem = '';
-    let retryMs = stateRetryMs;
+    let retries = 0;
     while (this.#holder === holder) {
       const opened = link(holder);
       this.#holderLink = opened;
@@ -185,7 +186,7 @@ export class StateCopies implements Copies {
         for (;;) {
           await this.#update(opened);
           problem = '';
-          retryMs = stateRetryMs;
+          retries = 0;
         }
       } catch (error) {
         opened.close();
@@ -193,8 +194,9 @@ export class StateCopies implements Copies {
         if (this.#holder === holder && message !== problem) onProblem(message);
         problem = message;
       }
-      await new Promise<void>(resolve => setTimer(retryMs, resolve));
-      retryMs = Math.min(retryMs * 2, stateRetryMaxMs);
+      const delayMs = backoffMs({ firstMs: stateRetryMs, maxMs: stateRetryMaxMs }, retries);
+      await new Promise<void>(resolve => setTimer(delayMs, resolve));
+      retries += 1;
     }
   }
 

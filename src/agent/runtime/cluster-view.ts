@@ -7,6 +7,7 @@ import { tagsIn } from '../../model/members.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { evacuates, reasonsOf } from '../../model/state/drains.ts';
 import { emptyStorage } from '../../model/state/storage.ts';
+import type { Clocks } from '../../model/time.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../model/view.ts';
 import { hostOf } from '../address.ts';
 import { nonceOf } from '../identity/sealing.ts';
@@ -40,10 +41,11 @@ export function secretIdOf({ secrets }: ClusterState, name: string): string {
 /** Returns the view of the cluster that controllers use. */
 export function clusterViewFrom(
   context: AgentContext,
+  clocks: Clocks,
   roleLease: RoleLeaseView,
   awayMs: (id: string, state: ViewNode['state']) => number,
 ): ClusterView {
-  const { options, environment, membership, consensus } = context;
+  const { options, membership, consensus } = context;
   const { state, configuration } = consensus;
   const self = membership.self();
   const nodes = Object.values(state.nodes).map(({ id, name, admittedAt }): ViewNode => {
@@ -71,7 +73,7 @@ export function clusterViewFrom(
     formerClusters: state.recoveries.map(({ formerId }) => formerId),
     self: { id: self.id, name: nameOf(self.id, state, self), ip: hostOf(self.address) },
     nodes: nodes.sort((a, b) => (a.id < b.id ? -1 : 1)),
-    wallMs: environment.wallMs(),
+    ...clocks,
     isCurrent: roleLease.leftMs() > 0,
     secretNames: Object.keys(state.secrets).sort(),
     roleLease,

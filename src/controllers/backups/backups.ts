@@ -51,7 +51,7 @@ function nightlyGroup(parts: Parts): RoleGroup {
         !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage') &&
         isDue(settings, times, view.wallMs);
       const hasWrongClock = isWanted && (await parts.trustedMs(host)) === undefined;
-      if (isWanted && !hasWrongClock && starts.tryNow(view.wallMs)) await parts.startBackup();
+      if (isWanted && !hasWrongClock && starts.tryNow(view.nowMs)) await parts.startBackup();
       const { reason, detail } = summaryOf(view);
       const texts = [
         detail,

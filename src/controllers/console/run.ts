@@ -6,6 +6,7 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { isBusy, startTask } from '../../host/systemd.ts';
 import type { AnswerTo } from '../../model/requests.ts';
+import { isRecent } from '../../model/time.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
 
@@ -40,7 +41,7 @@ export async function runOnce(
   }
   const run = view.runs.find(each => each.id === id && each.nodes.includes(view.self.id));
   if (!run) throw new Error('the leader has not committed this command for this member');
-  if (Math.abs(view.wallMs - run.atMs) > startWithinMs)
+  if (!isRecent(view, run.atMs, startWithinMs))
     throw new Error("the request is too old, or this member's clock is wrong");
   await host.ensureFolder(folder, { mode: 0o700 });
   await host.writeFile(`${folder}/command`, `${run.script}\n`, { mode: 0o600 });

@@ -18,7 +18,7 @@ import { keeperReport } from '../../model/namespaces.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
-import { type ClusterView, isOnLoopback, type ViewNode } from '../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { otherAddressesMax } from './limits.ts';
@@ -76,7 +76,7 @@ class FirewallRole implements RoleGroup {
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const own = view.nodes.find(({ id }) => id === view.self.id);
-    if (!own || isOnLoopback(view)) return [];
+    if (!own) return [];
     const others = host.addresses().filter(each => each !== own.ip);
     const status = { addresses: others.toSorted().slice(0, otherAddressesMax) };
     const report = { service, role: service, token: 0, step: '', reason: '', detail: '', status };

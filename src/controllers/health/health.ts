@@ -2,7 +2,6 @@
 
 import { decideHealth, service } from '../../model/checks.ts';
 import { scratchFolder } from '../../model/scratch.ts';
-import { isOnLoopback } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { accountingCheck } from './checks/accounting.ts';
@@ -45,9 +44,7 @@ export function healthController({
     ...rest,
     name: group.name,
     async pass(host, view, onReport) {
-      return !isOnLoopback(view) && view.nodes.some(({ id }) => id === view.self.id)
-        ? group.pass(host, view, onReport)
-        : [];
+      return view.nodes.some(({ id }) => id === view.self.id) ? group.pass(host, view, onReport) : [];
     },
   });
   return {

@@ -51,9 +51,9 @@ export class CheckRunner implements RoleGroup {
     this.#results = new Map(
       checks.map(check => [check.name, { ...(this.#results.get(check.name) ?? added), check }]),
     );
-    const due = [...this.#results.values()].filter(each => isNewDrain || isDue(each, view.wallMs));
+    const due = [...this.#results.values()].filter(each => isNewDrain || isDue(each, view.nowMs));
     await Promise.all(
-      due.map(async each => record(each, await each.check.run(host, view).catch(messageOf), view.wallMs)),
+      due.map(async each => record(each, await each.check.run(host, view).catch(messageOf), view.nowMs)),
     );
     return [this.#report(drainId !== undefined)];
   }
@@ -97,8 +97,8 @@ export class CheckRunner implements RoleGroup {
 
 function isDue({ problem, against, atMs }: Result, nowMs: number): boolean {
   const kind = against > 0 ? 'doubtful' : problem ? 'failing' : 'passing';
-  // Passes are not exactly on time, and the clock may have been set back.
-  return Math.abs(nowMs - atMs) >= 0.9 * intervalMs[kind];
+  // Passes are not exactly on time.
+  return nowMs - atMs >= 0.9 * intervalMs[kind];
 }
 
 function record(result: Result, problem: string, nowMs: number): void {

@@ -61,8 +61,8 @@ KERNEL=="renderD*", DRIVERS=="amdgpu", MODE="0666"
 `;
 
 /** Opens AMD's device files to everybody, as NVIDIA's are. SLURM and the limits for logins decide who may use them. */
-async function openAmdCards(host: Host, { wallMs }: ClusterView): Promise<void> {
-  const cards = (await gpusOf(host).cards(wallMs)).filter(
+async function openAmdCards(host: Host, { nowMs }: ClusterView): Promise<void> {
+  const cards = (await gpusOf(host).cards(nowMs)).filter(
     ({ vendor, file }) => vendor === 'amd' && file !== '',
   );
   if (cards.length === 0 || (await textOf(host, amdRules)) === amdRulesText) return;

@@ -25,6 +25,7 @@ import {
 import { ServiceError } from '../../model/service-error.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
 import type { StorageChange } from '../../model/state/storage.ts';
+import { isNear } from '../../model/time.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { type CopyFacts, type CopyStep, nextCopyStep } from './copy-plan.ts';
@@ -69,9 +70,9 @@ export class CopyKeeper {
     const facts = await observe(subject, hasServerFailed);
     let step = nextCopyStep(facts);
     // Without a leader, neither copy could serve afterwards.
-    if (step === 'hand-over' && !((await this.#parts.catchUp()) && this.#handovers.tryNow(view.wallMs)))
+    if (step === 'hand-over' && !((await this.#parts.catchUp()) && this.#handovers.tryNow(view.nowMs)))
       step = nextCopyStep({ ...facts, wantsHandover: false });
-    if (step === undefined || (step === 'connect' && !this.#connections[slot.number].tryNow(view.wallMs)))
+    if (step === undefined || (step === 'connect' && !this.#connections[slot.number].tryNow(view.nowMs)))
       return false;
     if (['connect', 'serve'].includes(step) && !(await guardsStorage(host)))
       throw new Waiting('copy', 'waiting for the firewall');
@@ -82,19 +83,20 @@ export class CopyKeeper {
   /** Renews the stamp, or takes a comparison one step further. Resolves with true if the log has changed. @throws Waiting, ServiceError */
   async maintain(subject: Subject): Promise<boolean> {
     const { host, view, volume, copy, slot, isServer } = subject;
-    if (Math.abs(view.wallMs - copy.stamp) >= stampIntervalMs && (await this.#parts.catchUp())) {
+    const isStampDue = !isNear(view.wallMs, copy.stamp, stampIntervalMs);
+    if (isStampDue && (await this.#parts.catchUp())) {
       await this.#stamp(subject);
       return true;
     }
     const device = await slot.device.state();
-    const isDue = Math.abs(view.wallMs - volume.comparedAtMs) >= compareIntervalMs;
+    const isDue = !isNear(view.wallMs, volume.comparedAtMs, compareIntervalMs);
     if (!isServer || !isDue || !volume.isStandbyCurrent || device?.connection !== 'Connected') return false;
     if ((await slot.note())?.isComparing && !(await wasComparisonInterrupted(host, slot.device))) {
       await this.#commit(subject, { kind: 'compared', atMs: Math.round(view.wallMs) });
       await slot.remember({ isComparing: false });
       return true;
     }
-    if (!this.#comparisons.tryNow(view.wallMs)) return false;
+    if (!this.#comparisons.tryNow(view.nowMs)) return false;
     await slot.device.compare();
     await slot.remember({ isComparing: true });
     return false;

@@ -32,7 +32,7 @@ import { messageOf, oneLine, type ServiceError, serviceErrorFrom } from '../../m
 import type { ServiceRecord } from '../../model/state/command.ts';
 import { everyCopyOf, isGivenUp } from '../../model/state/storage.ts';
 import { isLaptop } from '../../model/tags.ts';
-import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
@@ -88,7 +88,7 @@ export class CopyRole implements RoleGroup {
     const view = await this.#parts.view();
     if (!view.storage.volume) return '';
     const states = await Promise.all(slotsOf(host).map(({ device }) => device.state()));
-    for (const [at, disk] of this.#disks.entries()) disk.look(states[at], view.wallMs);
+    for (const [at, disk] of this.#disks.entries()) disk.look(states[at], view.nowMs);
     const server = memberAt(view, view.storage.volume.server);
     const wishes = this.#hasCopy && [
       server && isHere(server),
@@ -106,9 +106,9 @@ export class CopyRole implements RoleGroup {
   }
 
   async pass(host: Host, first: ClusterView): Promise<readonly ServiceReport[]> {
-    if (isOnLoopback(first) || (!usesReplicas(first) && first.storage.version === 0)) return [];
+    if (!usesReplicas(first) && first.storage.version === 0) return [];
     await host.ensureFolder(runFolder, { mode: 0o700 });
-    for (const failure of this.#failures.values()) failure.isDue = failure.attempts.tryNow(first.wallMs);
+    for (const failure of this.#failures.values()) failure.isDue = failure.attempts.tryNow(first.nowMs);
     let view = first;
     let waiting: Waiting | undefined;
     try {
@@ -171,7 +171,7 @@ export class CopyRole implements RoleGroup {
     const failure = this.#failures.get(copy.id);
     const disk = this.#disks[slot.number];
     const device = await slot.device.state();
-    disk.look(device, view.wallMs);
+    disk.look(device, view.nowMs);
     // All programs wait for a suspended device.
     const isUrgent = isServer && device?.isSuspended === true;
     const mustWait = failure?.isDue === false && !isUrgent;
@@ -192,14 +192,14 @@ export class CopyRole implements RoleGroup {
       const cause = serviceErrorFrom(error);
       this.#failures.set(copy.id, { attempts: this.#attempts[slot.number], isDue: false, error: cause });
       if (!isServer && !volume.isStandbyCurrent && !['copy-no-room', 'copy-lost'].includes(cause.reason))
-        this.#trouble = { firstMs: this.#trouble?.firstMs ?? view.wallMs, lastMs: view.wallMs };
+        this.#trouble = { firstMs: this.#trouble?.firstMs ?? view.nowMs, lastMs: view.nowMs };
     }
     return false;
   }
 
   /** Whether this member's standby has kept failing, so that another member should get the copy. */
-  #isBroken(wallMs: number): boolean {
-    if (Math.abs(wallMs - (this.#trouble?.lastMs ?? wallMs)) > brokenMs) this.#trouble = undefined;
+  #isBroken(nowMs: number): boolean {
+    if (nowMs - (this.#trouble?.lastMs ?? nowMs) > brokenMs) this.#trouble = undefined;
     return this.#trouble !== undefined && this.#trouble.lastMs - this.#trouble.firstMs >= replacedAfterMs;
   }
 
@@ -218,7 +218,7 @@ export class CopyRole implements RoleGroup {
     const status: RoleStatus = {
       ...(await this.#offer(host, view, copies)),
       ...(await findingsOf(copies)),
-      ...(this.#isBroken(view.wallMs) && {
+      ...(this.#isBroken(view.nowMs) && {
         obstacle: 'has a disk that keeps failing: see "journalctl --dmesg"',
       }),
       ...(error && copies.some(isStuck) && { obstacle: error.message }),
@@ -256,7 +256,7 @@ export class CopyRole implements RoleGroup {
     const { disk } = placeOn(view, view.self.id);
     const sizeGib = (await copies.at(-1)?.image.sizeGib()) ?? 0;
     // Looking for modules starts a unit, so do it only when the answer may have changed, and every ten minutes.
-    const inputs = `${disk} ${await host.versionOf('/var/lib/dpkg/status')} ${await hasOwnExports(host)} ${Math.floor(view.wallMs / 600_000)}`;
+    const inputs = `${disk} ${await host.versionOf('/var/lib/dpkg/status')} ${await hasOwnExports(host)} ${Math.floor(view.nowMs / 600_000)}`;
     const diskObstacle = await mountDisk(host, disk).then(
       () => (disk === '' ? systemDiskObstacle(host) : ''),
       messageOf,

@@ -113,8 +113,7 @@ export class Entries {
     const wanted = JSON.stringify(folders);
     if (wanted !== this.#last.wanted)
       this.#last = { wanted, attempts: new Backoff(5000, 300_000), problems: [] };
-    if (this.#last.problems.length > 0 && !this.#last.attempts.tryNow(view.wallMs))
-      return this.#last.problems;
+    if (this.#last.problems.length > 0 && !this.#last.attempts.tryNow(view.nowMs)) return this.#last.problems;
     try {
       const task = new Task(host, 'create-folders');
       this.#last.problems = (await task.answer({ shared: sharedIn(view), folders }, createTimeoutS)).problems;

@@ -6,7 +6,7 @@ import { type HomeSettings, service, settingsIn, sharedFolder, storageInUse } fr
 import { isServed, isServedHere } from '../../model/placement.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
-import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
@@ -74,7 +74,7 @@ export class MountRole implements RoleGroup {
     const storage = storageInUse(view) ?? wanted;
     const isLocal = storage === 'none';
     const settingsVersion = view.settings[service]?.version ?? 0;
-    if (isLocal && isOnLoopback(view)) return { state: 'released', settingsVersion };
+
     await stopEarlierMove(host, view);
     if (move && move.stage !== 'copying')
       return await this.#beforeSwitch(host, view, wanted, move.stage === 'draining');

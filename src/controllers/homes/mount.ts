@@ -225,7 +225,7 @@ async function probeServer(host: Host, view: ClusterView, memory: MountMemory): 
 }
 
 async function startMount(host: Host, view: ClusterView, memory: MountMemory): Promise<void> {
-  if (!memory.attempts.tryNow(view.wallMs))
+  if (!memory.attempts.tryNow(view.nowMs))
     throw memory.failure ?? new Waiting('mount', 'mounting the shared folders again');
   try {
     // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the file.

@@ -70,7 +70,7 @@ export class Mover {
     if (isChosen && source === String(version) && status?.state === 'done') this.movedVersion = version;
     const next = folder ?? (isChosen && this.movedVersion !== version ? String(version) : undefined);
     if (next === undefined) return undefined;
-    if (next === source && status?.state === 'failed' && !this.#retries.tryNow(view.wallMs))
+    if (next === source && status?.state === 'failed' && !this.#retries.tryNow(view.nowMs))
       return {
         state: 'ready',
         reason: 'move-failed',

@@ -70,7 +70,7 @@ export class Quotas {
     await waitUntil(host, { timeoutMs: 20_000, pollMs: 500 }, async () => (await look()).state !== 'running');
     const { state, text } = await look();
     if (state === 'done') this.#applied = id;
-    if (state === 'failed' && this.#retries.tryNow(view.wallMs)) this.#attempt += 1;
+    if (state === 'failed' && this.#retries.tryNow(view.nowMs)) this.#attempt += 1;
     return state === 'done' ? [] : [`the quotas are not set yet: ${text}`];
   }
 }

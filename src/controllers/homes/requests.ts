@@ -45,12 +45,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
     async 'home.survey'(host, { isRecent }) {
       const view = await currentView();
       const version = view.settings.home?.version;
-      if (
-        isRecent &&
-        counted &&
-        counted.version === version &&
-        Math.abs(view.wallMs - counted.atMs) < countLifeMs
-      )
+      if (isRecent && counted && counted.version === version && view.nowMs - counted.atMs < countLifeMs)
         return counted.answer;
       const input = {
         folder: sharedFolder,
@@ -59,7 +54,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
         budgetS: surveyBudgetS,
       };
       const answer = await new Task(host, 'survey').answer(input, surveyTimeoutS.task);
-      counted = { version, atMs: view.wallMs, answer };
+      counted = { version, atMs: view.nowMs, answer };
       return answer;
     },
     async 'home.room'(host, { storage }) {

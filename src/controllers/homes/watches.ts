@@ -12,7 +12,7 @@ import type { Subject } from './subject.ts';
 const patienceMs = { offline: 30_000, online: 60_000 };
 /** Each member's health check writes every 30 s. */
 const quietMs = 40_000;
-/** A longer interval between two looks is a jump of the clock, or a stall of this agent. */
+/** A longer interval between two looks is a stall of this agent. */
 const lookIntervalMsMax = 20_000;
 
 /** Adds up the time between calls. */
@@ -21,9 +21,9 @@ class Stopwatch {
   #lastMs: number | undefined;
 
   /** @param counts whether the time since the last call counts */
-  tick(wallMs: number, counts = true): void {
-    if (counts) this.elapsedMs += Math.min(lookIntervalMsMax, Math.max(0, wallMs - (this.#lastMs ?? wallMs)));
-    this.#lastMs = wallMs;
+  tick(nowMs: number, counts = true): void {
+    if (counts) this.elapsedMs += Math.min(lookIntervalMsMax, Math.max(0, nowMs - (this.#lastMs ?? nowMs)));
+    this.#lastMs = nowMs;
   }
 }
 
@@ -33,12 +33,12 @@ export class DiskWatch {
   #quiet = new Stopwatch();
   #busy = new Stopwatch();
 
-  look(device: DeviceState | undefined, wallMs: number): void {
+  look(device: DeviceState | undefined, nowMs: number): void {
     const hasMoved = !device || device.transferredKib !== this.#transferredKib;
     if (hasMoved) this.#quiet = new Stopwatch();
     if (hasMoved || !device.isBusy) this.#busy = new Stopwatch();
     this.#transferredKib = device?.transferredKib;
-    for (const each of [this.#quiet, this.#busy]) each.tick(wallMs);
+    for (const each of [this.#quiet, this.#busy]) each.tick(nowMs);
   }
 
   /** Whether nothing has been read or written for a while. */
@@ -89,9 +89,9 @@ export class ServerWatch {
     }
     const hasLog = await this.#catchUp();
     this.#doubt ??= new Stopwatch();
-    this.#doubt.tick(view.wallMs, hasLog);
+    this.#doubt.tick(view.nowMs, hasLog);
     const isDue = this.#doubt.elapsedMs >= patienceMs[isOnline ? 'online' : 'offline'];
-    return isSilent && hasLog && isDue && (isLost || this.#whileConnected.tryNow(view.wallMs));
+    return isSilent && hasLog && isDue && (isLost || this.#whileConnected.tryNow(view.nowMs));
   }
 }
 

@@ -10,7 +10,7 @@ import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
 import { hasOwner } from '../../model/tags.ts';
 import { settingsIn } from '../../model/users.ts';
-import { type ClusterView, type Decision, isOnLoopback, type ViewNode } from '../../model/view.ts';
+import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
@@ -24,9 +24,7 @@ const hourMs = 3_600_000;
 
 /** This member; undefined if the agent must leave its machine alone. */
 const managedNode = (view: ClusterView): ViewNode | undefined =>
-  view.nodes.find(
-    ({ id, capabilities }) => id === view.self.id && capabilities.includes('logins') && !isOnLoopback(view),
-  );
+  view.nodes.find(({ id, capabilities }) => id === view.self.id && capabilities.includes('logins'));
 
 function decideDrains(view: ClusterView): Decision[] {
   return view.nodes.filter(isHere).flatMap(node => {
@@ -51,7 +49,7 @@ export function loginsController({
     async pass(host, view) {
       const own = managedNode(view);
       if (!own || !hasOwner(own)) return [];
-      const detail = (await whyOccupied(host, own, view.wallMs)) || (await whyFull(host, view, own));
+      const detail = (await whyOccupied(host, own, view)) || (await whyFull(host, view, own));
       isOverruled &&= detail !== '';
       return [
         {
@@ -104,7 +102,7 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders, con
         present.length < users.length &&
         !own.reports.some(each => each.service === 'users' && each.state === 'failing');
       const steps = [
-        { problem: 'scratch space', warns: true, run: () => scratch.keep(host, present, view.wallMs) },
+        { problem: 'scratch space', warns: true, run: () => scratch.keep(host, present, view.nowMs) },
         {
           problem: 'logins are not limited',
           warns: true,
@@ -129,15 +127,16 @@ function cleaningGroup(trustedMs: Context['trustedMs'], folders: ScratchFolders)
       if (!managedNode(view)) return [];
       // The machine's group reports why there is none.
       const scratch = await scratchOf(host)
-        .ensure(view.wallMs)
+        .ensure(view.nowMs)
         .catch(() => undefined);
       if (!scratch) return [];
       const neededBytes = await neededBytesOn(host, scratch);
-      if (Math.abs(view.wallMs - cleanedAtMs) < (neededBytes > 0 ? hourMs / 4 : 24 * hourMs)) return [];
-      const nowMs = await trustedMs(host);
-      if (nowMs === undefined) return [];
-      await folders.clean(host, neededBytes, nowMs);
-      cleanedAtMs = nowMs;
+      const intervalMs = neededBytes > 0 ? hourMs / 4 : 24 * hourMs;
+      if (view.nowMs - cleanedAtMs < intervalMs) return [];
+      const wallMs = await trustedMs(host);
+      if (wallMs === undefined) return [];
+      await folders.clean(host, neededBytes, wallMs);
+      cleanedAtMs = view.nowMs;
       return [];
     },
   };

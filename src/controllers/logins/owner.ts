@@ -5,6 +5,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { sharesOf } from '../../model/division.ts';
 import { hasOwner, isLaptop } from '../../model/tags.ts';
+import { ageMsOf, type Clocks } from '../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { crowdedShare, usedMib } from './slices.ts';
 
@@ -22,7 +23,7 @@ export async function seatedUids(host: Host): Promise<readonly number[]> {
   return [...stdout.matchAll(/^\s*\w+ +(\d+) .* seat\d/gm)].map(([, uid]) => Number(uid));
 }
 
-async function isOwnerActive(host: Host, nowMs: number): Promise<boolean> {
+async function isOwnerActive(host: Host, clocks: Clocks): Promise<boolean> {
   const loginctl = (...args: readonly string[]) =>
     host.run('loginctl', args, { timeoutMs: commandTimeoutMs });
   const { exitCode, stdout, stderr } = await loginctl('list-sessions', '--no-legend');
@@ -33,18 +34,17 @@ async function isOwnerActive(host: Host, nowMs: number): Promise<boolean> {
       id,
       ...['Active', 'Class', 'IdleHint', 'IdleSinceHint'].map(each => `--property=${each}`),
     );
-    const isIdle =
-      /^IdleHint=yes/m.test(session) &&
-      nowMs - Number(/^IdleSinceHint=(\d+)/m.exec(session)?.[1] ?? 0) / 1000 >= idleMs;
+    const idleSinceUs = Number(/^IdleSinceHint=(\d+)/m.exec(session)?.[1] ?? 0);
+    const isIdle = /^IdleHint=yes/m.test(session) && ageMsOf(clocks, idleSinceUs / 1000) >= idleMs;
     if (/^Active=yes/m.test(session) && /^Class=user/m.test(session) && !isIdle) return true;
   }
   return false;
 }
 
 /** Returns why the machine takes no new jobs now; empty if it does. */
-export async function whyOccupied(host: Host, own: Pick<ViewNode, 'tags'>, nowMs: number): Promise<string> {
+export async function whyOccupied(host: Host, own: Pick<ViewNode, 'tags'>, clocks: Clocks): Promise<string> {
   if (isLaptop(own) && (await batteryStates(host)).includes('Discharging')) return 'it runs on battery';
-  return hasOwner(own) && (await isOwnerActive(host, nowMs)) ? 'its owner is using it' : '';
+  return hasOwner(own) && (await isOwnerActive(host, clocks)) ? 'its owner is using it' : '';
 }
 
 /** Says that a job would not find its memory, because a program that the owner has left running uses it; empty otherwise. */

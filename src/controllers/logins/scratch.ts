@@ -150,8 +150,8 @@ export class ScratchFolders {
     );
   }
 
-  /** Cleans the folders, also those of removed users. @param nowMs from `Context.trustedMs` @throws ServiceError */
-  async clean(host: Host, neededBytes: number, nowMs: number): Promise<void> {
+  /** Cleans the folders, also those of removed users. @param wallMs from `Context.trustedMs` @throws ServiceError */
+  async clean(host: Host, neededBytes: number, wallMs: number): Promise<void> {
     const isLocal = !(await isRemote(host));
     const folders: InputOf<'clean-scratch'>['folders'][number][] = [];
     for (const [name, { uid }] of await this.#created(host)) {
@@ -161,9 +161,9 @@ export class ScratchFolders {
         (await host.run('pgrep', ['--uid', String(uid)], { timeoutMs: commandTimeoutMs })).exitCode === 1;
       if (uid !== 0) folders.push({ path: folderOf(name), uid, isIdle });
     }
-    const input = async () => ({ folders, nowMs: Math.round(nowMs), neededBytes });
+    const input = async () => ({ folders, nowMs: Math.round(wallMs), neededBytes });
     if (folders.length > 0)
-      await new Task(host, 'clean-scratch').ensure(String(nowMs), input, { runtimeMaxS: cleanTimeoutS });
+      await new Task(host, 'clean-scratch').ensure(String(wallMs), input, { runtimeMaxS: cleanTimeoutS });
   }
 }
 

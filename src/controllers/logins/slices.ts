@@ -175,7 +175,7 @@ export async function keepLimits(
       `the machine has a desktop: run "clusterctl member tag ${own.name} kind=workstation", or use kind=laptop or kind=server`,
     );
   } else
-    await keepServerLimits(host, shares, !isGraphical && (await gpusOf(host).cards(view.wallMs)).length > 0);
+    await keepServerLimits(host, shares, !isGraphical && (await gpusOf(host).cards(view.nowMs)).length > 0);
   const canLimit = (await textOrEmpty(host, '/sys/fs/cgroup/cgroup.controllers')).includes('memory');
   if (
     canLimit &&

@@ -54,19 +54,19 @@ export class Kubeconfigs implements RoleGroup {
     const goal = JSON.stringify([
       credentialsId,
       users.map(({ home }) => home),
-      Math.floor(view.wallMs / refreshMs),
+      Math.floor(view.nowMs / refreshMs),
     ]);
     if (goal !== this.#last.goal)
       this.#last = {
         goal,
-        sinceMs: view.wallMs,
+        sinceMs: view.nowMs,
         attempts: new Backoff(2000, refreshMs),
         problems: ['not written yet'],
       };
     const last = this.#last;
-    if (last.problems.length > 0 && last.attempts.tryNow(view.wallMs))
+    if (last.problems.length > 0 && last.attempts.tryNow(view.nowMs))
       last.problems = await this.#write(host, view, keeper, users).catch(error => [messageOf(error)]);
-    const isNew = this.#version !== kubernetesVersion && Math.abs(view.wallMs - last.sinceMs) < patienceMs;
+    const isNew = this.#version !== kubernetesVersion && view.nowMs - last.sinceMs < patienceMs;
     const isPending = isNew && last.problems.some(each => !each.endsWith(ownersFix));
     if (!isPending) this.#version = kubernetesVersion ?? 0;
     return [

@@ -11,7 +11,7 @@ import { reportListMax } from '../../model/limits.ts';
 import { apiIp, service, tenantsIn } from '../../model/namespaces.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
-import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
@@ -51,7 +51,7 @@ const machineGroup = (): RoleGroup => ({
   name: 'machine',
   restMs: () => restMs,
   async pass(host, view) {
-    if (coordinatorOf(view) && !isOnLoopback(view)) await keepApiAddress(host, true);
+    if (coordinatorOf(view)) await keepApiAddress(host, true);
     return [];
   },
 });

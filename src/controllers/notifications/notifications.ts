@@ -75,7 +75,7 @@ function sendingGroup(parts: Parts): RoleGroup {
       if (await host.sizeOf(folders.mail))
         await keepFiles(host, { [files.hasWebhook]: isOn ? '' : undefined });
       if (!isOn) return [];
-      if (failed?.version !== version || retries.tryNow(view.wallMs))
+      if (failed?.version !== version || retries.tryNow(view.nowMs))
         failed = await sendHealth(host, view)
           .then(() => sendMail(host, view))
           .then(
@@ -112,7 +112,7 @@ function healthSender({ problems, leader, record }: Parts) {
       announced:
         unsaved ?? Object.keys(view.serviceRecords.find(each => each.service === service)?.fields ?? {}),
       isRebooting: rebootsIn(view).some(each => ['reboot', 'check'].includes(stepOf(each))),
-      nowMs: view.wallMs,
+      nowMs: view.nowMs,
     });
     if (alert?.message) await send(host, view, alert.message);
     unsaved = alert?.announced ?? unsaved;

@@ -12,13 +12,13 @@ import { lacksPackages, namesFor, packagesShape, service, settingsIn } from '../
 import { mpiPackages } from '../../model/releases.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import { type ClusterView, type Decision, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { forgetDrivers, prepareDrivers } from './gpu-drivers.ts';
 import { settingsValidator, simulateInstall } from './settings-check.ts';
 
-type Parts = Pick<Context, 'configDir' | 'counterparts' | 'detectSoftware' | 'wallMs' | 'flag'>;
+type Parts = Pick<Context, 'configDir' | 'counterparts' | 'detectSoftware' | 'nowMs' | 'flag'>;
 
 export function packagesController(parts: Parts) {
   return {
@@ -57,16 +57,17 @@ function softwareGroup({ detectSoftware }: Parts): RoleGroup {
     isBackground: true,
     restMs: () => 3_600_000,
     watch: dpkgMark,
-    async pass(host, view) {
+    async pass(host) {
       const mark = await dpkgMark(host);
-      if (mark !== (seen ?? mark) && !isOnLoopback(view)) await detectSoftware();
+      const hasChanged = seen !== undefined && seen !== mark;
+      if (hasChanged) await detectSoftware();
       seen = mark;
       return [];
     },
   };
 }
 
-function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
+function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
   const base = { service, role: 'list', token: 0, step: '', reason: '' };
   const newBackoff = () => new Backoff(15_000, 1_800_000);
   let last: { goal: string; dpkg: string; report: ServiceReport } | undefined;
@@ -88,7 +89,7 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
       const isNew = goal !== last?.goal;
       if (last && !isNew && last.report.state === 'ready' && last.dpkg === dpkgBefore) return [last.report];
       if (isNew) retries = newBackoff();
-      if (!retries.tryNow(wallMs()) && last) return [last.report];
+      if (!retries.tryNow(nowMs()) && last) return [last.report];
       // A retry keeps its error on display.
       const onProgress = (detail: string) => {
         if (isNew) onReport({ ...base, state: 'starting', detail: oneLine(detail) });

@@ -6,7 +6,7 @@ import { isHere } from '../../model/drains.ts';
 import { sharedFolder, storageInUse, storageMembers } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { farMs, isMeasuring, landmarksFor, service, sitesOf } from '../../model/sites.ts';
-import { type ClusterView, isOnLoopback, type ViewNode } from '../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
@@ -22,7 +22,7 @@ const intervalMs = 60_000;
 const timeoutMs = 2000;
 const nfsPort = 2049;
 
-export function sitesController({ dataDir }: Pick<Context, 'dataDir'>) {
+export function sitesController({ dataDir, isOnLoopback }: Pick<Context, 'dataDir' | 'isOnLoopback'>) {
   const file = `${dataDir}/near.json`;
   return {
     name: service,
@@ -32,9 +32,12 @@ export function sitesController({ dataDir }: Pick<Context, 'dataDir'>) {
       const saved = await savedIn(host, file);
       return saved ? { near: saved.near ?? '' } : {};
     },
-    roleGroups: [new Distances(file)],
+    roleGroups: [isOnLoopback ? noDistances : new Distances(file)],
   } satisfies Controller;
 }
+
+/** All members on a loopback address are on one machine. */
+const noDistances: RoleGroup = { name: 'distance', pass: async () => [readyReport(service, 'distance')] };
 
 const savedShape = z.object({ near: z.hex().max(32).exactOptional() });
 type Saved = z.infer<typeof savedShape>;
@@ -64,12 +67,12 @@ export class Distances implements RoleGroup {
     const own = view.nodes.find(({ id }) => id === view.self.id);
     const report = readyReport(service, this.name);
     if (!own) return [];
-    if (isOnLoopback(view)) return [report];
+
     this.#isUnsure = false;
     const asked = new Set<string>();
     const measure = (address: string) => {
       asked.add(address);
-      return this.#leastMs(host, address, view.wallMs);
+      return this.#leastMs(host, address, view.nowMs);
     };
     const saved = await savedIn(host, this.#file);
     const near = await this.#near(view, own, saved, measure);
@@ -116,7 +119,7 @@ export class Distances implements RoleGroup {
   async #leastMs(host: Host, address: string, nowMs: number): Promise<number | undefined> {
     let { atMs = Number.NEGATIVE_INFINITY, all = [] } = this.#samples.get(address) ?? {};
     const isNew = () => all.length < samplesMin && Math.min(...all) >= farMs;
-    if (Math.abs(nowMs - atMs) >= (isNew() ? firstIntervalMs : 0.9 * intervalMs)) {
+    if (nowMs - atMs >= (isNew() ? firstIntervalMs : 0.9 * intervalMs)) {
       const { hostname, port } = new URL(`tcp://${address}`);
       const tookMs = await host.roundTripMs(hostname.replace(/[[\]]/g, ''), Number(port), timeoutMs);
       all = [...all, tookMs ?? Number.POSITIVE_INFINITY].slice(-samplesKept);

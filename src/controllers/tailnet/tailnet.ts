@@ -62,12 +62,12 @@ export class TailnetChecks implements RoleGroup {
   }
 
   /** The names of the members to which the traffic has been relayed for a while. */
-  #relayed({ Peer }: Status, { nodes, wallMs }: ClusterView): readonly string[] {
+  #relayed({ Peer }: Status, { nodes, nowMs }: ClusterView): readonly string[] {
     const ips = Peer.filter(isRelayed).flatMap(({ TailscaleIPs }) => TailscaleIPs);
     const now = nodes.filter(each => ips.includes(each.ip) && isHere(each) && !mayBeRelayed(each));
-    const sinceMs = (id: string) => this.#relayedSinceMs.get(id) ?? wallMs;
+    const sinceMs = (id: string) => this.#relayedSinceMs.get(id) ?? nowMs;
     this.#relayedSinceMs = new Map(now.map(({ id }) => [id, sinceMs(id)]));
-    return now.filter(({ id }) => wallMs - sinceMs(id) >= lastingMs).map(({ name }) => name);
+    return now.filter(({ id }) => nowMs - sinceMs(id) >= lastingMs).map(({ name }) => name);
   }
 }
 

@@ -27,7 +27,7 @@ import {
   verifiedFolder,
   withProjectGroups,
 } from '../../model/users.ts';
-import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
@@ -52,7 +52,8 @@ export function usersController({
   configDir,
   view: currentView,
   counterparts,
-}: Pick<Context, 'configDir' | 'view' | 'counterparts'>) {
+  isOnLoopback,
+}: Pick<Context, 'configDir' | 'view' | 'counterparts' | 'isOnLoopback'>) {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
   const listFile = recordFileIn(configDir);
@@ -78,7 +79,8 @@ export function usersController({
         restMs: () => accountsRestMs,
         watch: async host =>
           `${await accountFiles(host)}${await ownHostKey(host)}${JSON.stringify(await sshMembers(host, (await currentView()).nodes))}`,
-        pass: (host, view) => pass(host, view, { listFile, planFile: `${configDir}/renumber.json` }),
+        pass: (host, view) =>
+          pass(host, view, { listFile, planFile: `${configDir}/renumber.json`, hasMemberSsh: !isOnLoopback }),
       },
     ],
   } satisfies Controller;
@@ -151,7 +153,7 @@ async function renumber(
   host: Host,
   member: string,
   users: readonly User[],
-  { listFile, planFile }: Files,
+  { listFile, planFile }: Machine,
 ): Promise<string> {
   const willing = users.filter(user => user.renumber);
   let waiting = await advancePlan(host, planFile);
@@ -176,10 +178,16 @@ async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
   return (storageInUse(view) ?? 'none') === 'none' || isMounted(host);
 }
 
-type Files = Readonly<Record<'listFile' | 'planFile', string>>;
+interface Machine {
+  readonly listFile: string;
+  readonly planFile: string;
+  /** Whether users may log in from one member to another. */
+  readonly hasMemberSsh: boolean;
+}
 
 /** Makes the accounts, their keys and their homes match. Resolves with the users who have their UID here, and with what is still open. */
-async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { listFile, planFile }: Files) {
+async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, machine: Machine) {
+  const { listFile } = machine;
   // An account with the same name but a different ID belongs to a different user. A backup of 0.2.0 may list slurm.
   const present = () =>
     withTheirId(
@@ -192,8 +200,7 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
   const noted = (error: unknown) => void problems.push(messageOf(error));
   await reserveRange(host, true).catch(noted);
   await dropPlaceholders(host, wanted).catch(noted);
-  const renumbering =
-    (await renumber(host, view.self.name, wanted.users, { listFile, planFile }).catch(noted)) ?? '';
+  const renumbering = (await renumber(host, view.self.name, wanted.users, machine).catch(noted)) ?? '';
   const folders = new Set([
     ...wanted.projects.map(({ name }) => `${projectsFolder}/${name}`),
     ...wanted.users.map(({ home }) => home).filter(isShared),
@@ -219,13 +226,13 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { l
   const mayLogIn = (user: User) =>
     !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
   await matchSshKeys(host, users.filter(mayLogIn));
-  if (!isOnLoopback(view))
+  if (machine.hasMemberSsh)
     await keepMemberSsh(host, await sshMembers(host, view.nodes), users.filter(mayLogIn));
   const lacksFolders = homes.missing.length > 0 || (entries?.size ?? -1) < folders.size;
   return { users, problems: [...problems, ...homes.problems], renumbering, lacksFolders, clashes };
 }
 
-async function pass(host: Host, view: ClusterView, files: Files): Promise<readonly ServiceReport[]> {
+async function pass(host: Host, view: ClusterView, machine: Machine): Promise<readonly ServiceReport[]> {
   const decided = view.settings[service];
   // No operator has ever added a user.
   if (!decided) return [];
@@ -247,7 +254,12 @@ async function pass(host: Host, view: ClusterView, files: Files): Promise<readon
       'the user settings were written by a newer version of ClusterOS: upgrade ClusterOS on this member',
     );
   try {
-    const { users, problems, renumbering, lacksFolders, clashes } = await matchAll(host, view, wanted, files);
+    const { users, problems, renumbering, lacksFolders, clashes } = await matchAll(
+      host,
+      view,
+      wanted,
+      machine,
+    );
     if (problems.length > 0) return failing('accounts-differ', problems.join('; '));
     if (renumbering !== '') return report({ state: 'starting', step: 'accounts', detail: renumbering });
     if (lacksFolders)

@@ -45,7 +45,7 @@ class Inventory {
   /** Scans again if a device file has come or gone, or if the latest scan is `ageMsMax` old. */
   async cards(nowMs: number, ageMsMax = Number.POSITIVE_INFINITY): Promise<readonly Card[]> {
     const latest = this.#latest;
-    if (latest?.devices === (await deviceNames(this.#host)) && Math.abs(nowMs - latest.atMs) < ageMsMax)
+    if (latest?.devices === (await deviceNames(this.#host)) && nowMs - latest.atMs < ageMsMax)
       return latest.cards;
     this.#running ??= this.#scan(nowMs).finally(() => {
       this.#running = undefined;
@@ -77,7 +77,7 @@ class Inventory {
     for (const [card, who] of await outsidersOf(host, clients))
       this.#outsiders.set(card, { who, atMs: nowMs });
     for (const [card, { atMs }] of this.#outsiders)
-      if (Math.abs(nowMs - atMs) >= outsiderKeptMs) this.#outsiders.delete(card);
+      if (nowMs - atMs >= outsiderKeptMs) this.#outsiders.delete(card);
     return cards.map(card => {
       const seen = this.#outsiders.get(card.bus) ?? this.#outsiders.get(card.file);
       return seen ? { ...card, outsider: seen.who } : card;

@@ -63,14 +63,14 @@ export class K3sAgent {
     const status = running ? await ownStatus(view, counterparts) : undefined;
     const isLost = await this.#flannel.isDue(host, view, restarts, status?.ready === true);
     if (status?.ready) {
-      restarts.ready(view.wallMs);
+      restarts.ready(view.nowMs);
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
     if (isLeaving) throw new Waiting('ready', "this node's role is being unassigned");
     // Keep reporting a previously ready node as ready while the coordinator is not responding.
     if (running && !status && restarts.wasReady) return undefined;
     const key = `${config} ${assignment.token}`;
-    const life = { running, key, output: await logOf(host, 'agent'), nowMs: view.wallMs };
+    const life = { running, key, output: await logOf(host, 'agent'), nowMs: view.nowMs };
     const failure = restarts.failure(life);
     if (fixedByCoordinator.has(failure))
       return this.#admission(view, assignment, `ask the coordinator to admit this node again (${failure})`);

@@ -32,13 +32,19 @@ const datastore: Datastore = {
 
 /** @param kube client for the Kubernetes API on this machine */
 export function k3sIntegration(
-  { dataDir, retry, counterparts, wallMs }: Pick<Context, 'dataDir' | 'retry' | 'counterparts' | 'wallMs'>,
+  {
+    dataDir,
+    retry,
+    counterparts,
+    nowMs,
+    wallMs,
+  }: Pick<Context, 'dataDir' | 'retry' | 'counterparts' | 'nowMs' | 'wallMs'>,
   kube: Kube,
 ): Integration {
   // Path of this machine's installation record.
   const markFile = `${dataDir}/k3s.json`;
   const fence = fenceIn(`${dataDir}/fencing-k3s.json`);
-  const coordinator = new Coordinator(kube, fence, wallMs);
+  const coordinator = new Coordinator(kube, fence, nowMs);
   const nodeRoles = new NodeRoles(
     { counterparts, markFile, restarts: new Restarts(), podShare: new PodShare(dataDir, markFile) },
     kube,
@@ -71,7 +77,7 @@ export function k3sIntegration(
       ...backupRequests(kube.objects, counterparts),
       ...operatorRequests(markFile, kube.objects, () => {
         if (!nodeRoles.lastView) throw new Error('the agent has just started: try again in a moment');
-        return { ...nodeRoles.lastView, wallMs: wallMs() };
+        return { ...nodeRoles.lastView, nowMs: nowMs(), wallMs: wallMs() };
       }),
     },
     roleGroups: [nodeRoles, coordinator],

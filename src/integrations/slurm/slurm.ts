@@ -195,8 +195,8 @@ function passesWith({ fencingFile, retry }: SlurmOptions) {
     return async (assignment: Assignment, ...[host, view, onReport]: Parameters<RoleGroup['pass']>) => {
       const next = async () => {
         const step = await missingStep(host, view, assignment);
-        if (!step) limit.succeeded(view.wallMs);
-        return step && limit.apply(step, view.wallMs, before);
+        if (!step) limit.succeeded(view.nowMs);
+        return step && limit.apply(step, view.nowMs, before);
       };
       before = await reconcile(next, {
         host,
@@ -275,7 +275,7 @@ function workerGroup(parts: Parts): RoleGroup {
   const endStuck: MaintenanceStep = {
     problem: 'the node gets no jobs',
     warns: true,
-    run: host => stuck.end(host, foreignDrain.node, performance.now()),
+    run: (host, view) => stuck.end(host, foreignDrain.node, view.nowMs),
   };
   const requeueVictims: MaintenanceStep = {
     problem: 'cannot requeue the jobs that have lost their locks',
@@ -284,7 +284,7 @@ function workerGroup(parts: Parts): RoleGroup {
   const lostEndings = new LostEndings();
   const requeueEnded: MaintenanceStep = {
     problem: 'cannot requeue the jobs whose end SLURM has missed',
-    run: (host, view) => lostEndings.requeue(host, view.self.name, performance.now()),
+    run: (host, view) => lostEndings.requeue(host, view.self.name, view.nowMs),
   };
   const keepDrain: MaintenanceStep = {
     problem: 'cannot resume the node in SLURM',

@@ -8,7 +8,8 @@ import { rebootsIn, stepOf } from '../../model/operations.ts';
 import { homeDisruptions, isServed, isStandbyExcused } from '../../model/placement.ts';
 import type { Condition } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
-import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import { ageMsOf } from '../../model/time.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { obstacleTo, rebootTimeoutMs } from './reboot.ts';
@@ -37,10 +38,10 @@ const ready = {
 /** Disappears with the reboot. */
 const pendingFile = '/run/clusteros-reboot';
 
-export const rebootController = ({ dataDir }: Pick<Context, 'dataDir'>) =>
-  ({ name: 'reboot', roleGroups: [rebootGroup(dataDir)] }) satisfies Controller;
+export const rebootController = ({ dataDir, isOnLoopback }: Pick<Context, 'dataDir' | 'isOnLoopback'>) =>
+  ({ name: 'reboot', roleGroups: [rebootGroup(dataDir, isOnLoopback)] }) satisfies Controller;
 
-export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup {
+function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
   /** Contains the cluster and the ID of the last reboot that this member began, and the wall-clock time at which it did. */
   const begunFile = `${dataDir}/reboot`;
   let isWaiting = false;
@@ -67,21 +68,21 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
           const isPending = (await textOf(host, pendingFile)) === name;
           // An agent that crashed before it could ask for the reboot asks now.
           if (isPending && asked !== name) await reboot(host, name);
-          const isOverdue = view.wallMs - Number(atMs) >= rebootTimeoutMs;
+          const isOverdue = ageMsOf(view, Number(atMs)) >= rebootTimeoutMs;
           const conditions: Condition[] = isPending ? [] : ['rebooted'];
           return [{ ...report, conditions: isOverdue ? [...conditions, 'overdue'] : conditions }];
         }
         // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
         const own = view.nodes.find(each => each.id === view.self.id);
         if (!own || (!view.isCurrent && own.standing !== 'observer')) return [];
-        if (due.name !== name) due = { name, atMs: view.wallMs };
+        if (due.name !== name) due = { name, atMs: view.nowMs };
         // This agent may have been cut off since the leader decided.
         const obstacle =
           obstacleTo(view, quorums, operation, own) ||
-          (Math.abs(view.wallMs - due.atMs) < storageWaitMs ? storageObstacle(view) : '');
+          (view.nowMs - due.atMs < storageWaitMs ? storageObstacle(view) : '');
         if (obstacle !== '')
           return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
-        if (isExempt(view))
+        if (isOnLoopback)
           throw new ServiceError(
             'cannot-reboot',
             `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`,

@@ -54,16 +54,16 @@ type Result = readonly [conditions: readonly Condition[], detail?: string];
 export class MemberSteps implements RoleGroup {
   readonly name = upgradeRoles.step;
   readonly #folder: string;
-  readonly #parts: Pick<Context, 'dataDir' | 'retry' | 'wallMs'>;
+  readonly #parts: Pick<Context, 'dataDir' | 'retry' | 'nowMs'>;
   readonly #startedAtMs: number;
   #download: { readonly token: number; readonly result: Result } | undefined;
   #isUpgrading = false;
   #checkingSinceMs: number | undefined;
 
-  constructor(parts: Pick<Context, 'dataDir' | 'retry' | 'wallMs'>) {
+  constructor(parts: Pick<Context, 'dataDir' | 'retry' | 'nowMs'>) {
     this.#parts = parts;
     this.#folder = `${parts.dataDir}/upgrade`;
-    this.#startedAtMs = parts.wallMs();
+    this.#startedAtMs = parts.nowMs();
   }
 
   isRestless(): boolean {
@@ -170,10 +170,10 @@ export class MemberSteps implements RoleGroup {
     if (failure !== undefined) return [['failed'], failure];
     if (own.step === 'reboot') return [[], 'rebooting'];
     if (own.step === 'check') {
-      this.#checkingSinceMs ??= view.wallMs;
+      this.#checkingSinceMs ??= view.nowMs;
       const [conditions, detail = ''] = await this.#check(host, view);
       return [
-        view.wallMs - this.#checkingSinceMs < checkTimeoutMs ? conditions : [...conditions, 'overdue'],
+        view.nowMs - this.#checkingSinceMs < checkTimeoutMs ? conditions : [...conditions, 'overdue'],
         detail,
       ];
     }
@@ -263,7 +263,7 @@ export class MemberSteps implements RoleGroup {
     const { running } = await kernelsOf(host);
     if (kernel !== undefined && kernel !== running)
       return [['failed'], `the kernel ${kernel} did not boot, so the machine came back with ${running}`];
-    if (Math.abs(this.#parts.wallMs() - this.#startedAtMs) < settleMs) return [[], 'watching the new agent'];
+    if (this.#parts.nowMs() - this.#startedAtMs < settleMs) return [[], 'watching the new agent'];
     const gpus = await workingGpus(host, view);
     const formerGpus = Number(await this.#read(host, 'gpus'));
     if (gpus < formerGpus) return [[], `only ${gpus} of ${formerGpus} GPUs work: run "clusterctl gpu list"`];
@@ -298,8 +298,8 @@ async function withoutDrain(host: Host, all: readonly string[]) {
     : { targets: [], changes: [] };
 }
 
-const workingGpus = async (host: Host, { wallMs }: ClusterView) =>
-  (await gpusOf(host).cards(wallMs, settleMs)).filter(({ problem }) => problem === '').length;
+const workingGpus = async (host: Host, { nowMs }: ClusterView) =>
+  (await gpusOf(host).cards(nowMs, settleMs)).filter(({ problem }) => problem === '').length;
 
 const hasFailedKernel = async (host: Host) =>
   (await textOf(host, kernelPin))?.includes(failedKernelPrefix) === true;

@@ -9,6 +9,7 @@ import { hasCondition } from '../../model/report.ts';
 import { oneLine } from '../../model/service-error.ts';
 import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
 import { isLaptop } from '../../model/tags.ts';
+import { ageMsOf, isRecent } from '../../model/time.ts';
 import { service, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import { isBeingUpgraded, problemOf, rebootOperation, rebootTimeoutMs } from '../reboot/reboot.ts';
@@ -160,7 +161,7 @@ class Rollout {
     const { node, step, detail, atMs } = member;
     if (step === 'busy' && node.drain?.phase !== 'drained')
       return this.#workOn(member) || 'waiting for its jobs';
-    if (step === 'queued' && detail !== '' && Math.abs(this.#view.wallMs - atMs) < skipMs)
+    if (step === 'queued' && detail !== '' && isRecent(this.#view, atMs, skipMs))
       return `skipped for now: ${detail}`;
     const first =
       this.#active ??
@@ -235,7 +236,7 @@ class Rollout {
     const isDrained = node.drain?.phase === 'drained' && (step === 'drain' || service in reasonsOf(node));
     const disruption = this.#disruptionOf(member);
     if (isDrained && disruption === '') return this.#move(member, step === 'drain' ? 'evacuate' : 'install');
-    if (isHere(node) && this.#view.wallMs - atMs < patienceMs[step]) return [];
+    if (isHere(node) && ageMsOf(this.#view, atMs) < patienceMs[step]) return [];
     const mayStay =
       step === 'drain' &&
       this.#members.filter(each => each.step === 'busy').length < this.#view.nodes.length / 3;

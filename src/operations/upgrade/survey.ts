@@ -148,7 +148,7 @@ async function inspect(host: Host, hasLists: boolean) {
 
 /** Reports pending security updates, a needed reboot, and our packages that get no fixes. Runs apt only if something has changed. */
 export function updatesGroup(
-  isManaged: (host: Host, view: ClusterView) => Promise<boolean>,
+  isManaged: (host: Host) => Promise<boolean>,
 ): RoleGroup & { notes(): readonly string[] } {
   const base = {
     service,
@@ -171,17 +171,17 @@ export function updatesGroup(
     /** For the plan of an upgrade, to which `status` sends the operator. */
     notes: () => (debianProblem === undefined ? [] : [debianProblem]),
     async pass(host, view): Promise<readonly ServiceReport[]> {
-      if (!(await isManaged(host, view))) return [];
+      if (!(await isManaged(host))) return [];
       for (const [path, text] of Object.entries(guardFiles))
         if ((await host.sizeOf(dirname(path))) && (await textOf(host, path)) !== text)
           await host.writeFile(path, text, { mode: 0o644 });
-      refreshAtMs = Math.min(refreshAtMs ?? view.wallMs + firstRefreshMs, view.wallMs + refreshIntervalMs);
+      refreshAtMs ??= view.nowMs + firstRefreshMs;
       const formerSources = debianSources;
       debianSources = await textOrEmpty(host, releaseFiles.debianSources);
       // Whoever has corrected that file wants to see the effect.
       const isEdited = formerSources !== undefined && formerSources !== debianSources;
-      if (view.wallMs >= refreshAtMs || isEdited) {
-        refreshAtMs = view.wallMs + refreshIntervalMs;
+      if (view.nowMs >= refreshAtMs || isEdited) {
+        refreshAtMs = view.nowMs + refreshIntervalMs;
         debianProblem = await refreshDebianLists(host);
         const error = (await refreshOthers(host))?.message ?? debianProblem;
         refreshErrors = error ? [error, ...refreshErrors].slice(0, 3) : [];

@@ -4,17 +4,14 @@ import type { Host } from '../../host/host.ts';
 import { settingsError } from '../../model/schema.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { service, upgradeSettingsIn, upgradeSettingsShape } from '../../model/upgrade.ts';
-import type { ClusterView } from '../../model/view.ts';
-import { isOnLoopback } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { MemberSteps } from './member.ts';
 import { guardFiles, survey, updatesGroup } from './survey.ts';
 
-const isManaged = async (host: Host, view: ClusterView) =>
-  !isOnLoopback(view) && (await host.which('apt-get')) !== undefined;
+const isManaged = async (host: Host) => (await host.which('apt-get')) !== undefined;
 
-export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | 'wallMs' | 'view'>) {
+export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | 'nowMs' | 'view'>) {
   const steps = new MemberSteps(context);
   const updates = updatesGroup(isManaged);
   const cleanUp = async (host: Host) => {
@@ -29,7 +26,7 @@ export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | '
     requests: {
       async 'upgrade.survey'(host, { securityOnly }) {
         const view = await context.view();
-        if (!(await isManaged(host, view))) throw new Error('upgrades need systemd and apt');
+        if (!(await isManaged(host))) throw new Error('upgrades need systemd and apt');
         const found = await survey(host, view, securityOnly);
         return { ...found, notes: [...found.notes, ...updates.notes()] };
       },

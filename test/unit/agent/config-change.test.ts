@@ -31,6 +31,7 @@ async function newCluster() {
     dataDir: '/data',
     configDir: '/etc',
     flag: () => false,
+    nowMs: () => 0,
     wallMs: () => 0,
     counterparts,
   } as unknown as Context;

@@ -297,6 +297,7 @@ for (const { name, create } of definitions)
   test(`${name} can read any settings and any member record`, async () => {
     const integration = await create({
       flag: () => false,
+      nowMs: () => 0,
       wallMs: () => 0,
       counterparts: { ask: async () => '' },
     } as unknown as Context);

@@ -5,7 +5,7 @@ import { nodesFrom } from '../../../src/integrations/slurm/commands.ts';
 import { keepNodes } from '../../../src/integrations/slurm/controller/node-states.ts';
 import type { ViewNode } from '../../../src/model/view.ts';
 import { MemoryHost } from './memory-host.ts';
-import { operatorDrain, viewNode } from './views.ts';
+import { clocksAt, operatorDrain, viewNode } from './views.ts';
 
 test('the node list of scontrol is parsed, even if a reason contains spaces and quotes', () => {
   const text =
@@ -55,7 +55,7 @@ test("a node is drained if its member is drained or left, but not if an operator
     const stdout = `NodeName=borea State=${node} [root@2026-11-23T21:52:58] Comment=clusteros:b\n`;
     host.programs.set('scontrol', () => ({ stdout }));
     const nodes = [viewNode({ id: 'b', name: 'borea', ...member })];
-    await keepNodes(host, { nodes, wallMs: 9, settings: {} });
+    await keepNodes(host, { nodes, ...clocksAt(9), settings: {} });
     const change = expected && `scontrol update nodename=borea state=drain reason=${expected}`;
     assert.deepEqual(host.commands.slice(1), change === undefined ? [] : [change], node);
   }

@@ -101,7 +101,7 @@ test('a restarted agent keeps its site before its first report', async () => {
   for (const id of 'bc')
     change(id, {
       reports: [],
-      facts: await sitesController({ dataDir: '' }).facts(machine(id).host),
+      facts: await sitesController({ dataDir: '', isOnLoopback: false }).facts(machine(id).host),
     });
   assert.equal(sites(), '122');
 });

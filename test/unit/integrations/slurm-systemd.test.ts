@@ -202,7 +202,7 @@ async function machineWithJobs() {
     killed.push(args.at(-1));
     return {};
   });
-  return { host, killed, viewAt: (seconds: number) => ({ ...bench.view(node), wallMs: 1000 * seconds }) };
+  return { host, killed, viewAt: (seconds: number) => ({ ...bench.view(node), nowMs: 1000 * seconds }) };
 }
 
 test('a step is killed if it keeps losing many processes for lack of memory, but not for a few or for one burst', async () => {

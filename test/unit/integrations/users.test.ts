@@ -10,6 +10,7 @@ import { MemoryHost } from './memory-host.ts';
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBqz ada@laptop';
 const integration = usersController({
+  isOnLoopback: false,
   configDir: '/var/lib/clusteros',
   view: () => assert.fail(),
   counterparts: { ask: () => assert.fail() },

@@ -2,6 +2,7 @@
 
 import type { Drain } from '../../../src/model/state/cluster-state.ts';
 import { emptyStorage, type Storage } from '../../../src/model/state/storage.ts';
+import type { Clocks } from '../../../src/model/time.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../../src/model/view.ts';
 
 /** This node may act in its exclusive roles, and the previous holder has certainly stopped. */
@@ -32,6 +33,9 @@ export function viewNode(change: Partial<ViewNode> & Pick<ViewNode, 'id'>): View
   };
 }
 
+/** Both clocks at the same time, without a jump. */
+export const clocksAt = (timeMs: number): Clocks => ({ nowMs: timeMs, wallMs: timeMs, clockJumpMs: () => 0 });
+
 /** A cluster without assignments, settings or secrets. */
 export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'self' | 'nodes'>): ClusterView {
   return {
@@ -46,7 +50,7 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     runs: [],
     serviceRecords: [],
     settings: {},
-    wallMs: 0,
+    ...clocksAt(change.wallMs ?? 0),
     isCurrent: true,
     secretNames: [],
     roleLease: openLease,

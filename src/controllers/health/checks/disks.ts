@@ -10,6 +10,7 @@ import { bytesText, counted } from '../../../model/counted.ts';
 import { sharedFolder } from '../../../model/home.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
 import { messageOf } from '../../../model/service-error.ts';
+import type { Clocks } from '../../../model/time.ts';
 import type { HealthCheck } from '../check.ts';
 
 /** The daemons need this much room, or 2 % of a small disk. */
@@ -70,9 +71,9 @@ export const mountCheck = (folder: string): HealthCheck => ({
 /** Only warns, because the daemons have room of their own, and nobody would clean up on a drained member. */
 export function spaceCheck(): HealthCheck {
   /** For each disk that is full: the count that is running, and the result of the last one. */
-  const counts = new Map<string, { readonly atMs: number; text: string }>();
+  const counts = new Map<string, { readonly id: string; readonly atMs: number; text: string }>();
 
-  async function problemOf(host: Host, disk: string, nowMs: number): Promise<string> {
+  async function problemOf(host: Host, disk: string, { nowMs, wallMs }: Clocks): Promise<string> {
     // `mountCheck` reports a folder that does not respond.
     const space = await spaceAt(host, disk).catch(() => undefined);
     const lacksInodes = space !== undefined && space.freeInodeShare < freeInodeShareMin;
@@ -82,10 +83,12 @@ export function spaceCheck(): HealthCheck {
     }
     const last = counts.get(disk);
     const count =
-      last && Math.abs(nowMs - last.atMs) < countLifeMs ? last : { atMs: nowMs, text: last?.text ?? '' };
+      last && nowMs - last.atMs < countLifeMs
+        ? last
+        : { id: String(wallMs), atMs: nowMs, text: last?.text ?? '' };
     counts.set(disk, count);
     const { result } = await new Task(host, 'measure', `measure${disk.replaceAll('/', '-')}`).ensure(
-      String(count.atMs),
+      count.id,
       async () => ({ disk, folders: userFolders, firstUid: firstUserId }),
       { runtimeMaxS: countLifeMs / 1000 },
     );
@@ -101,10 +104,10 @@ export function spaceCheck(): HealthCheck {
   return {
     name: 'space',
     effect: 'warn',
-    async run(host, { wallMs }) {
+    async run(host, view) {
       // The logins controller reports on the volume.
       for (const disk of [systemFolder, '/tmp', ...((await mountedVolume(host)) ? [] : [scratchFolder])]) {
-        const problem = await problemOf(host, disk, wallMs);
+        const problem = await problemOf(host, disk, view);
         if (problem !== '') return problem;
       }
       return '';

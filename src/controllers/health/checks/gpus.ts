@@ -27,7 +27,7 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
   async run(host, view) {
     const { gpus, integratedGpus } = ruleFor(view, ownNode(view));
     if (gpus === 'none') return '';
-    const all = await gpusOf(host).cards(view.wallMs, 0);
+    const all = await gpusOf(host).cards(view.nowMs, 0);
     const count = all.filter(each => !each.isIntegrated).length;
     const most = await highWaterMark(host, view, countFile(dataDir), count);
     const mayDivide = gpus === 'pods' || (await operatorsGres(host)) !== undefined;
@@ -61,8 +61,8 @@ export const gresCheck: HealthCheck = {
 };
 
 /** Makes the present number of cards the normal one, and forgets their Xid errors. */
-export async function acceptGpus(host: Host, { wallMs }: ClusterView, dataDir: string): Promise<void> {
+export async function acceptGpus(host: Host, { nowMs, wallMs }: ClusterView, dataDir: string): Promise<void> {
   await host.removeFile(countFile(dataDir));
   await host.writeFile(repairedFile, String(Math.ceil(wallMs / 1000)), { mode: 0o600, isVolatile: true });
-  await gpusOf(host).cards(wallMs, 0);
+  await gpusOf(host).cards(nowMs, 0);
 }

@@ -61,7 +61,7 @@ export class Admissions {
     const etcd = await this.#removeFormer(view, holder.member);
     if (role === roles.agent) return this.#joinToken(host, view, holder);
     assertNoneStale(view, etcd);
-    this.#newest = { id: asker, atMs: view.wallMs };
+    this.#newest = { id: asker, atMs: view.nowMs };
     return '';
   }
 
@@ -69,7 +69,7 @@ export class Admissions {
   #assertNoneJoins(view: ClusterView, asker: string): void {
     const { id = asker, atMs = 0 } = this.#newest ?? {};
     const server = holdersOf(view, roles.server).find(({ node }) => node === id);
-    if (id === asker || !server || Math.abs(view.wallMs - atMs) > joinWaitMs) return;
+    if (id === asker || !server || view.nowMs - atMs > joinWaitMs) return;
     if (isHere(server.member) && !isServing(server))
       throw wait(`${server.member.name} is joining: servers join one at a time`);
   }
@@ -106,14 +106,13 @@ export class Admissions {
     const made = this.#tokens.get(id);
     this.#tokens.delete(id);
     // A token for an earlier assignment may belong to a cluster that "clusterctl k3s forget" has discarded.
-    if (made?.assignment === assignment && Math.abs(view.wallMs - made.atMs) < joinTokenReuseMs)
-      return made.token;
+    if (made?.assignment === assignment && view.nowMs - made.atMs < joinTokenReuseMs) return made.token;
     const life = `${joinTokenLifeMs / 60_000}m`;
     const args = ['token', 'create', '--ttl', life, '--description', `clusteros: ${name}`];
     const { exitCode, stdout, stderr } = await host.run('k3s', args, { timeoutMs: k3sCommandTimeoutMs });
     const token = stdout.trim();
     if (exitCode !== 0) throw wait(`cannot create a join token yet: ${stderr.trim().split('\n').at(-1)}`);
-    this.#tokens.set(id, { token, atMs: view.wallMs, assignment });
+    this.#tokens.set(id, { token, atMs: view.nowMs, assignment });
     return token;
   }
 }

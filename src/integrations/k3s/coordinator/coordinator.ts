@@ -8,6 +8,7 @@ import { reportListMax } from '../../../model/limits.ts';
 import type { OperationView } from '../../../model/operations.ts';
 import type { RoleStatus, ServiceReport } from '../../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
+import { ageMsOf } from '../../../model/time.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
@@ -35,7 +36,7 @@ import { Troubles } from './troubles.ts';
 interface Observation extends Etcd {
   /** The pods on nodes that are being drained, keyed by node name. */
   readonly pods: ReadonlyMap<string, readonly KubePod[]>;
-  /** Wall-clock time of the observation. */
+  /** Monotonic time of the observation. */
   readonly atMs: number;
 }
 
@@ -45,13 +46,13 @@ export class Coordinator implements RoleGroup {
   readonly name = 'coordinator';
   readonly #kube: Kube;
   readonly #fence: Fence;
-  readonly #wallMs: () => number;
+  readonly #nowMs: () => number;
   readonly #admissions: Admissions;
   readonly #troubles: Troubles;
   /** The latest cluster state; undefined while this node is not the coordinator. */
   #view: ClusterView | undefined;
   /** The latest observation, used to answer status requests from members. */
-  #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: 0 };
+  #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: Number.NEGATIVE_INFINITY };
   /** UIDs of pods that a PodDisruptionBudget protects from eviction. */
   readonly #forbidden = new Set<string>();
   /** Wall-clock time at which the coordinator first noticed each orphaned etcd member and each server that went down while joining. */
@@ -61,12 +62,12 @@ export class Coordinator implements RoleGroup {
   /** What the operators had asked for when `#last` was made. A report must not outlive that, because it would count as current. */
   #lastGoal = '';
 
-  constructor(kube: Kube, fence: Fence, wallMs: () => number) {
+  constructor(kube: Kube, fence: Fence, nowMs: () => number) {
     this.#kube = kube;
     this.#fence = fence;
-    this.#wallMs = wallMs;
+    this.#nowMs = nowMs;
     this.#admissions = new Admissions(kube);
-    this.#troubles = new Troubles(kube, wallMs);
+    this.#troubles = new Troubles(kube, nowMs);
   }
 
   follows = () => this.#view !== undefined;
@@ -91,14 +92,14 @@ export class Coordinator implements RoleGroup {
       if (!hasJoined(ownRole(view, roles.server)?.report))
         return starting('waiting for the k3s server on this machine');
       this.#view = view;
-      const ageMs = Math.abs(this.#wallMs() - this.#lastAtMs);
+      const ageMs = this.#nowMs() - this.#lastAtMs;
       const goal = JSON.stringify([
         assignment.token,
         view.settings[service]?.version,
         view.nodes.map(({ id, tags, drain }) => [id, tags, drain]),
       ]);
       if (!this.#last || goal !== this.#lastGoal || ageMs >= (isBusy(view) ? keepBusyMs : keepEveryMs)) {
-        this.#lastAtMs = this.#wallMs();
+        this.#lastAtMs = this.#nowMs();
         this.#lastGoal = goal;
         const kept = await this.#keep(view);
         const problem = kept.detail === '' ? await this.#troubles.look(this.#seen.nodes) : {};
@@ -120,7 +121,7 @@ export class Coordinator implements RoleGroup {
   /** The status of a member's node in Kubernetes, at most `keepBusyMs` old. */
   async statusOf(asker: string): Promise<NodeStatus> {
     const view = this.#viewOrThrow();
-    if (Math.abs(this.#wallMs() - this.#seen.atMs) >= keepBusyMs) await this.#look(view);
+    if (this.#nowMs() - this.#seen.atMs >= keepBusyMs) await this.#look(view);
     const { nodes, pods } = this.#seen;
     const node = nodes.find(each => memberOf(each) === asker);
     return {
@@ -140,7 +141,7 @@ export class Coordinator implements RoleGroup {
   }
 
   async #look(view: ClusterView): Promise<Observation> {
-    const atMs = this.#wallMs();
+    const atMs = this.#nowMs();
     const etcd = await etcdOf(this.#kube);
     const drained = etcd.nodes.filter(node => {
       const member = nodeOf(view, memberOf(node));
@@ -166,9 +167,8 @@ export class Coordinator implements RoleGroup {
       server => isAway(server.member) && hasNeverJoined(view, server),
     );
     const lost = [...orphans.map(({ id }) => id), ...newcomers.map(({ token }) => `${token}`)];
-    this.#lostSince = new Map(lost.map(key => [key, this.#lostSince.get(key) ?? view.wallMs]));
-    const isLong = (key: string) =>
-      Math.abs(view.wallMs - (this.#lostSince.get(key) ?? view.wallMs)) >= lostWaitMs;
+    this.#lostSince = new Map(lost.map(key => [key, this.#lostSince.get(key) ?? view.nowMs]));
+    const isLong = (key: string) => view.nowMs - (this.#lostSince.get(key) ?? view.nowMs) >= lostWaitMs;
     const [due = [], waiting = []] = [true, false].map(isDue =>
       orphans.filter(({ id, isLeaving }) => (isLeaving || isLong(id)) === isDue),
     );
@@ -247,12 +247,12 @@ export class Coordinator implements RoleGroup {
     if (!draining || draining.isCordonOnly) return;
     const pods = staying(seen.pods.get(node.name) ?? []);
     if (leave && (pods.length === 0 || isGone(node))) return await removeNode(kube, view, node);
-    const force = draining.forceAtMs > 0 && view.wallMs >= draining.forceAtMs;
+    const force = draining.forceAtMs > 0 && ageMsOf(view, draining.forceAtMs) >= 0;
     for (const pod of pods.filter(({ leaving }) => !leaving)) {
       if (force) await kube.deletePod(pod);
       else if (pod.kind === 'movable' && !(await kube.evict(pod))) this.#forbidden.add(pod.uid);
     }
-    if (force) for (const pod of overdue(pods, view.wallMs)) await kube.forgetPod(pod);
+    if (force) for (const pod of overdue(pods, view)) await kube.forgetPod(pod);
   }
 
   /** Tells the leader whether the node of a `leave` operation has been drained or removed, and what the operation is waiting for. */

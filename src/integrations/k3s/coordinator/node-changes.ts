@@ -5,6 +5,7 @@ import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
 import { hasCondition } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
+import { ageMsOf, type Clocks } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
 import { heldPodsShownMax, leaseGoneMs, podOverdueMs } from '../limits.ts';
@@ -110,8 +111,8 @@ export function staying(pods: readonly KubePod[]): readonly KubePod[] {
 }
 
 /** The pods that were killed long ago, and are still there. A login can keep her own pod's dead process from ending, with ptrace. */
-export function overdue(pods: readonly KubePod[], wallMs: number): readonly KubePod[] {
-  return pods.filter(({ dueAtMs }) => dueAtMs !== undefined && wallMs - dueAtMs >= podOverdueMs);
+export function overdue(pods: readonly KubePod[], clocks: Clocks): readonly KubePod[] {
+  return pods.filter(({ dueAtMs }) => dueAtMs !== undefined && ageMsOf(clocks, dueAtMs) >= podOverdueMs);
 }
 
 /**

@@ -11,20 +11,20 @@ const graceMs = 120_000;
 
 export class Troubles {
   readonly #kube: Kube;
-  readonly #wallMs: () => number;
+  readonly #nowMs: () => number;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
   /** The problems of the last look, each with the time at which it was first seen. */
   #seen = new Map<string, { readonly text: string; readonly sinceMs: number }>();
 
-  constructor(kube: Kube, wallMs: () => number) {
+  constructor(kube: Kube, nowMs: () => number) {
     this.#kube = kube;
-    this.#wallMs = wallMs;
+    this.#nowMs = nowMs;
   }
 
   /** Returns the fields for the coordinator's report. @throws ServiceError if the API does not respond */
   async look(nodes: readonly KubeNode[]): Promise<Partial<ServiceReport>> {
-    const nowMs = this.#wallMs();
-    if (Math.abs(nowMs - this.#lookedAtMs) >= lookEveryMs) {
+    const nowMs = this.#nowMs();
+    if (nowMs - this.#lookedAtMs >= lookEveryMs) {
       const found = new Map<string, string>();
       for (const { node, why } of await this.#kube.sandboxFailures())
         found.set(`node ${node}`, `${node} cannot start pods (${why}): see "journalctl -u 'k3s*'" there`);

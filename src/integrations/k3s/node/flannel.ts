@@ -33,8 +33,8 @@ export class FlannelWatch {
       if (Number.isFinite(this.#lostAtMs)) this.#lostAtMs = undefined;
       return false;
     }
-    this.#lostAtMs ??= view.wallMs;
-    const lostMs = view.wallMs - this.#lostAtMs;
+    this.#lostAtMs ??= view.nowMs;
+    const lostMs = view.nowMs - this.#lostAtMs;
     // On a slow machine, k3s can take minutes after startup to create the interface.
     const isDue =
       lostMs >= (this.#seenAfterMs === startedAtMs ? 0 : startDeadlineMs) && isOwnTurn(view, lostMs);

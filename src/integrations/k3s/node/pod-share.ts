@@ -72,7 +72,7 @@ export class PodShare {
     const line = shareLineOf(await textOrEmpty(host, files.config));
     if (!installation || !line || shareLineOf(installation.startedWith) !== line) return;
     if (this.#excess?.line !== line) this.#excess = { line, sinceMs: nowMs, isRestarted: false };
-    if (this.#excess.isRestarted || Math.abs(nowMs - this.#excess.sinceMs) < settleMs) return;
+    if (this.#excess.isRestarted || nowMs - this.#excess.sinceMs < settleMs) return;
     const startedWith = installation.startedWith.replace(line, '');
     await writeInstallation(host, this.#installationFile, { ...installation, startedWith });
     this.#excess.isRestarted = true;
@@ -100,7 +100,7 @@ export class PodShare {
       this.#confirmed = fitsIn(booked, granted) ? JSON.stringify(granted) : '';
       // A restart does not end the pods that use a GPU.
       if (fitsIn({ ...booked, gpus: false }, granted)) this.#excess = undefined;
-      else await this.#restartOnce(host, view.wallMs);
+      else await this.#restartOnce(host, view.nowMs);
       if (this.#confirmed === '')
         return warning(
           'share-exceeded',

@@ -1,6 +1,8 @@
 // Decides when to restart k3s, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
 // Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so a restarted ClusterOS agent always makes one
 // attempt to start k3s.
+
+import { backoffMs } from '../../../host/backoff.ts';
 import { type ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
 import { action, failure, type Step } from '../../../reconcile/step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
@@ -13,7 +15,7 @@ export interface Life {
   readonly key: string;
   /** The log since the last start. */
   readonly output: string;
-  /** Wall-clock time. */
+  /** Monotonic time. */
   readonly nowMs: number;
 }
 
@@ -36,7 +38,7 @@ export class Restarts {
   /** True if the next start should skip the backoff and ignore the old log. */
   #isFixed = true;
 
-  /** Wall-clock time of the last start; negative infinity if this process has not started k3s. */
+  /** Monotonic time of the last start; negative infinity if this process has not started k3s. */
   get startedAtMs(): number {
     return this.#startedAtMs;
   }
@@ -54,9 +56,8 @@ export class Restarts {
   /** Milliseconds until the backoff ends and k3s can be started. */
   waitMs({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): number {
     if (key !== this.#key || this.#isFixed) return 0;
-    const delayMs = Math.min(restartMaxMs, restartFirstMs * 2 ** (this.#count - 1));
-    // Cap the delay in case the clock was set back.
-    return Math.min(delayMs, Math.max(0, this.#startedAtMs + delayMs - nowMs));
+    const delayMs = backoffMs({ firstMs: restartFirstMs, maxMs: restartMaxMs }, this.#count - 1);
+    return Math.max(0, this.#startedAtMs + delayMs - nowMs);
   }
 
   /**

@@ -80,7 +80,7 @@ export async function recover(
     const whom = names.length === 0 ? 'the leader' : names.join(', ');
     throw new Waiting('fence', `waiting for ${whom}: all other servers must stop first`);
   }
-  await restarts.attempt({ key: `recovery ${id}`, nowMs: view.wallMs }, async () => {
+  await restarts.attempt({ key: `recovery ${id}`, nowMs: view.nowMs }, async () => {
     if (snapshot !== '') await prepareServer(host, view, snapshot);
     await resetDatastore(host, `recovery-${id}`, snapshot);
     const { clusterId } = view;

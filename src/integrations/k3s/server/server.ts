@@ -50,7 +50,7 @@ export class K3sServer {
   readonly #flannel = new FlannelWatch();
   /** Label of the datastore backup for a pending reset. */
   #asideLabel = '';
-  /** Since when this server has been running with an outdated share, on the wall clock. */
+  /** Since when this server has been running with an outdated share, on the monotonic clock. */
   #resizeSinceMs: number | undefined;
 
   constructor(means: Means, kube: Kube) {
@@ -146,19 +146,19 @@ export class K3sServer {
     const startedWith = startedWithOf(text, token);
     // Keep the old settings until it is this server's turn to restart, because the other servers restart only while this one is ready.
     const resizes = running && shareLineOf(installation?.startedWith ?? '') !== shareLineOf(text);
-    this.#resizeSinceMs = resizes ? (this.#resizeSinceMs ?? view.wallMs) : undefined;
+    this.#resizeSinceMs = resizes ? (this.#resizeSinceMs ?? view.nowMs) : undefined;
     // A share changes without a new version of the settings. So the others must first hear that this server is outdated.
-    const isAnnounced = !resizes || Math.abs(view.wallMs - (this.#resizeSinceMs ?? 0)) >= announceMs;
+    const isAnnounced = !resizes || view.nowMs - (this.#resizeSinceMs ?? view.nowMs) >= announceMs;
     if (running && installation?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const why = whyNotReady(node, restarts.isStarting);
     const isLost = await this.#flannel.isDue(host, view, restarts, why === '');
     if (why === '') {
-      restarts.ready(view.wallMs);
+      restarts.ready(view.nowMs);
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
     const key = `${pass.config} ${assignment.token}`;
-    const life = { running, key, output: await logOf(host, 'server'), nowMs: view.wallMs };
+    const life = { running, key, output: await logOf(host, 'server'), nowMs: view.nowMs };
     const fix = problem === '' ? undefined : this.#fix(pass, life);
     if (fix) return fix;
     if (!running) {
@@ -192,14 +192,14 @@ export class K3sServer {
     // pkg/cluster). Starting over is safe because no other server has joined yet.
     if (failure === 'bootstrap-incomplete' && isFirst && !running)
       return action('start', 'create the cluster again, because its datastore is incomplete', async host => {
-        await setAside(host, life.nowMs);
+        await setAside(host, pass.view.wallMs);
         restarts.fixed();
       });
     if (restarts.waitMs(life) > 0) return undefined;
     const isAlone = holdersOf(view, roles.server).length === 1;
     if (failure === 'address-changed' && isAlone)
       return action('answering', 'reset the cluster: its only server has a new address', host =>
-        this.#readdress(host, life),
+        this.#readdress(host, view, life),
       );
     const isFixable = traces.isMember ? fixedInEtcd.has(failure) : fixedByCoordinator.has(failure);
     // The coordinator cannot admit its own server.
@@ -231,11 +231,11 @@ export class K3sServer {
     });
   }
 
-  async #readdress(host: Host, life: Life): Promise<void> {
+  async #readdress(host: Host, view: ClusterView, life: Life): Promise<void> {
     const { restarts } = this.#means;
     await stopK3s(host, 'server');
     // Keep the label if the reset fails, so that the next attempt reuses the same backup of the datastore.
-    this.#asideLabel ||= `address-${life.nowMs}`;
+    this.#asideLabel ||= `address-${view.wallMs}`;
     await restarts.attempt(life, () => resetDatastore(host, this.#asideLabel, ''));
     this.#asideLabel = '';
   }

@@ -69,7 +69,7 @@ export class Namespaces {
   readonly #objects: Objects;
   /** What was applied since the last resync, by path. */
   readonly #applied = new Map<string, string>();
-  #resyncAtMs = 0;
+  #resyncAtMs = Number.NEGATIVE_INFINITY;
   #arePoliciesProven = false;
 
   constructor(objects: Objects) {
@@ -85,10 +85,10 @@ export class Namespaces {
     // It would look as if everybody had been removed, and all pods would be stopped.
     if (view.settings.users && !usersIn(view))
       throw new Waiting('settings', "this version of ClusterOS cannot read the users' settings");
-    if (Math.abs(view.wallMs - this.#resyncAtMs) >= resyncMs) {
+    if (view.nowMs - this.#resyncAtMs >= resyncMs) {
       this.#applied.clear();
       this.#arePoliciesProven = false;
-      this.#resyncAtMs = view.wallMs;
+      this.#resyncAtMs = view.nowMs;
     }
     const tenants = tenantsIn(view);
     const seen = await this.#observe();

@@ -138,13 +138,12 @@ async function accountingListens(host: Host): Promise<boolean> {
 /** Returns a function that periodically dumps the accounting database if it has changed. The function rejects if a dump fails. */
 export function regularDumps(
   mutex: SerialQueue,
-): (host: Host, view: Pick<ClusterView, 'wallMs' | 'roleLease'>, token: number) => Promise<void> {
+): (host: Host, view: Pick<ClusterView, 'nowMs' | 'roleLease'>, token: number) => Promise<void> {
   let dumped = '';
   let dumpedAtMs = Number.NEGATIVE_INFINITY;
   let pauseMs = accountsWriteMs;
-  return async (host, { wallMs, roleLease }, token) => {
-    // Use the absolute difference so that dumps continue if the clock is set back.
-    if (Math.abs(wallMs - dumpedAtMs) < pauseMs) return;
+  return async (host, { nowMs, roleLease }, token) => {
+    if (nowMs - dumpedAtMs < pauseMs) return;
     await mutex.run(async () => {
       if (!roleLease.stands(token)) return;
       const changes = await changesSoFar(host);
@@ -153,7 +152,7 @@ export function regularDumps(
         dumped = changes;
         pauseMs = Math.max(accountsWriteMs, (bytes / 2 ** 20) * accountsWriteMsPerMib);
       }
-      dumpedAtMs = wallMs;
+      dumpedAtMs = nowMs;
     });
   };
 }
@@ -165,9 +164,9 @@ export function regularPurges(trustedMs: Context['trustedMs'] | undefined) {
   let last = { atMs: Number.NEGATIVE_INFINITY, keepMonths: 0 };
   return async (host: Host, view: ClusterView): Promise<void> => {
     const { keepMonths } = settingsIn(view).accounting;
-    if (keepMonths === last.keepMonths && Math.abs(view.wallMs - last.atMs) < purgeIntervalMs) return;
+    if (keepMonths === last.keepMonths && view.nowMs - last.atMs < purgeIntervalMs) return;
     if ((await trustedMs?.(host)) === undefined) return;
-    last = { atMs: view.wallMs, keepMonths };
+    last = { atMs: view.nowMs, keepMonths };
     const kinds = ['Event', 'Job', 'Resv', 'Step', 'Suspend', 'TXN', 'Usage'];
     const limits = kinds.map(each => `Purge${each}After=${keepMonths}months`);
     await outputOf(host, 'deleting old accounting records', [

@@ -142,13 +142,13 @@ async function unblockJobs(host: Host): Promise<void> {
 
 /** Returns a step that updates the associations when the users have changed. It rejects with a ServiceError. */
 export function regularAssociations() {
-  let last = { goal: '', atMs: 0 };
+  let last = { goal: '', atMs: Number.NEGATIVE_INFINITY };
   let accountingVersion = 0;
   return async (host: Host, view: ClusterView, { token }: ServiceReport): Promise<Partial<ServiceReport>> => {
     const { version = 0 } = view.settings.users ?? {};
     const goal = `${token} ${await pidOf(host, slurmctld)} ${version} ${await textOrEmpty(host, '/etc/passwd')}`;
     const newcomers = await newcomersOn(host);
-    const isCurrent = goal === last.goal && Math.abs(view.wallMs - last.atMs) < intervalMs;
+    const isCurrent = goal === last.goal && view.nowMs - last.atMs < intervalMs;
     if (!isServing(view) || (isCurrent && newcomers.length === 0)) return { status: { accountingVersion } };
     for (const uid of newcomers) await host.removeFile(`${folders.mail}/${newcomerPrefix}${uid}`);
     const { users = [] } = settingsIn(view) ?? {};
@@ -157,7 +157,7 @@ export function regularAssociations() {
     await limitSubmissions(host);
     await matchAssociations(host, users, people);
     await unblockJobs(host);
-    last = { goal, atMs: view.wallMs };
+    last = { goal, atMs: view.nowMs };
     // The account of a new user may still be on its way to this machine.
     if (users.every(({ name }) => people.has(name))) accountingVersion = version;
     return { status: { accountingVersion } };

@@ -49,9 +49,9 @@ export class Registration {
       this.#missing = undefined;
       return undefined;
     }
-    if (this.#missing?.pid !== pid) this.#missing = { pid, sinceMs: view.wallMs };
-    if (Math.abs(view.wallMs - this.#missing.sinceMs) < registrationMs) return wait;
-    if (this.#backoff.tryNow(view.wallMs))
+    if (this.#missing?.pid !== pid) this.#missing = { pid, sinceMs: view.nowMs };
+    if (view.nowMs - this.#missing.sinceMs < registrationMs) return wait;
+    if (this.#backoff.tryNow(view.nowMs))
       // The controller role starts slurmctld again.
       return action('registered', 'restart slurmctld, so that it registers with slurmdbd', () =>
         stopDaemon(host, slurmctld, controllerStopTimeoutMs),

@@ -5,7 +5,7 @@ import { basename, dirname } from 'node:path';
 import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { pluginFor } from '../../../model/containers.ts';
-import { type ClusterView, isOnLoopback } from '../../../model/view.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
 import { files, folders, mungeKey } from '../names.ts';
@@ -45,7 +45,6 @@ const hasLogins = (view: ClusterView, node = ownNode(view)) => node?.capabilitie
 /** Whether each job on the node gets its own /tmp and /dev/shm. Earlier releases of SLURM lack CloneNSScript. */
 export const hasNamespaces = (view: ClusterView, node = ownNode(view)) =>
   hasLogins(view, node) &&
-  !isOnLoopback(view) &&
   (releaseOf(versionOf(node)) ?? '') >= '24.11' &&
   allowsNamespaces(settingsIn(view));
 
@@ -75,7 +74,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
     if (await generate(host, file)) isNew = true;
   if (!allowsNamespaces(settingsIn(view)) && (await isGenerated(host, files.namespaceConf)))
     await host.removeFile(files.namespaceConf);
-  if (hasLogins(view) && !isOnLoopback(view)) {
+  if (hasLogins(view)) {
     await keepAdoption(host, hasNamespaces(view) && confines(view));
     await keepApptainerConf(host, true);
     await keepLocalCommands(host, settingsIn(view).failoverSeconds);

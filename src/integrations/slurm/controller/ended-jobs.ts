@@ -6,6 +6,7 @@
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import type { AnswerTo } from '../../../model/requests.ts';
+import { isRecent } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { outputOf, scontrol, squeue } from '../commands.ts';
@@ -76,9 +77,8 @@ function onceAfterRestore(check: Check): Check {
   let doneAtS: number | undefined;
   return async (host, view) => {
     const atS = await restoredAtS(host);
-    // Use the absolute difference, in case the clock has been set back.
-    if (atS === undefined || atS === doneAtS || Math.abs(view.wallMs - atS * 1000) < registrationDelayMs)
-      return;
+
+    if (atS === undefined || atS === doneAtS || isRecent(view, atS * 1000, registrationDelayMs)) return;
     await check(host, view);
     doneAtS = atS;
   };

@@ -3,6 +3,7 @@
 // set directly in SLURM. When a member is removed, the controller deletes its node.
 
 import type { Host } from '../../../host/host.ts';
+import { ageMsOf, type Clocks } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import {
   drainMark,
@@ -24,20 +25,20 @@ import { ownReasons } from '../plan/availability.ts';
  */
 export async function keepNodes(
   host: Host,
-  view: Pick<ClusterView, 'nodes' | 'wallMs' | 'settings'>,
+  view: Pick<ClusterView, 'nodes' | 'settings'> & Clocks,
 ): Promise<void> {
   // If slurmctld has no nodes, scontrol exits with 0 or 1, depending on the version.
   const present = nodesFrom(await scontrol(host, ['--all', '--oneliner', 'show', 'nodes'], /no nodes/i));
   for (const node of present) {
     const member = view.nodes.find(({ name }) => name === node.name);
-    if (member) await keepNode(host, node, member, view.wallMs);
+    if (member) await keepNode(host, node, member, view);
     else if (node.member !== '') await deleteNode(host, node.name);
   }
   await keepPartitions(host, view, present);
   await keepSites(host, present);
 }
 
-async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: number): Promise<void> {
+async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: Clocks): Promise<void> {
   const reason = drainReason(member);
   const update = ['update', `nodename=${node.name}`];
   if (isOurDrain(node) && reason === undefined) await scontrol(host, [...update, 'state=resume']);
@@ -45,7 +46,7 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: n
   if (reason !== undefined && isOutdated)
     await scontrol(host, [...update, 'state=drain', `reason=${reason}`]);
   const { requeueAtMs = 0 } = member.drain ?? {};
-  if (requeueAtMs === 0 || wallMs < requeueAtMs) return;
+  if (requeueAtMs === 0 || ageMsOf(clocks, requeueAtMs) < 0) return;
   // Skip jobs that are completing, or whose owners have disabled requeueing.
   const stays = /disabled|completing|invalid job id|already (done|finished)|not pending|batch jobs/i;
   for (const { id } of await jobsOn(host, node.name)) await scontrol(host, ['requeue', id], stays);

@@ -24,14 +24,14 @@ export async function queuedJobs(
 export function submitterWatch(counterparts: Counterparts) {
   /** A member that does not answer still has the accounts that it had. */
   const survey = new Map<string, readonly Account[]>();
-  let last = { goal: '', atMs: 0 };
+  let last = { goal: '', atMs: Number.NEGATIVE_INFINITY };
   return async (host: Host, view: ClusterView): Promise<void> => {
     const states = view.nodes.map(({ name, reports }) => [
       name,
       reports.find(each => each.service === 'users')?.settingsVersion,
     ]);
     const goal = JSON.stringify([view.settings.users?.version, states]);
-    if (goal === last.goal && Math.abs(view.wallMs - last.atMs) < intervalMs) return;
+    if (goal === last.goal && view.nowMs - last.atMs < intervalMs) return;
     const uids = () => [
       ...new Set(
         [...survey.values()]
@@ -66,6 +66,6 @@ export function submitterWatch(counterparts: Counterparts) {
         '--quiet',
         ...doomed.map(({ id }) => id),
       ]);
-    last = { goal, atMs: view.wallMs };
+    last = { goal, atMs: view.nowMs };
   };
 }

@@ -28,7 +28,7 @@ export function mungeCheck(
     if (state !== 'failing' || !['munge-key-rejected', 'clock-skew'].includes(reason)) return {};
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
-    if (!isDue(view.wallMs)) return cause;
+    if (!isDue(view.nowMs)) return cause;
     const credential = await counterparts.ask(controller, 'slurm.credential', null);
     cause = credential === undefined ? {} : await causeIn(host, credential, controller.name);
     // The key file on this machine is correct, but munged may still be running with an older key.

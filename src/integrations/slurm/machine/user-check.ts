@@ -25,7 +25,7 @@ export class QueueUsers {
 
   /** Finds owners of queued jobs who have no account on this machine. */
   readonly check: Check = async (host, view) => {
-    if (this.#isDue(view.wallMs)) {
+    if (this.#isDue(view.nowMs)) {
       // For a very long queue, the output is truncated, so the last line may be incomplete.
       const listed = (await squeue(host, '--format', '%U')).match(/\d+(?=\s*\n)/g) ?? [];
       const uids = [...new Set(listed)].sort((a, b) => Number(a) - Number(b)).slice(0, queueUsersMax);
@@ -56,7 +56,7 @@ export function userWatch(counterparts: Counterparts): Check {
     usersVersion = view.settings.users?.version;
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
-    if (isServing(view) && isDue(view.wallMs)) {
+    if (isServing(view) && isDue(view.nowMs)) {
       const answer = await counterparts.ask(controller, 'slurm.queueUsers', null);
       if (answer !== undefined)
         found = await differences(

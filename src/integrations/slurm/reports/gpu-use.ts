@@ -28,7 +28,7 @@ export class GpuUses implements RoleGroup {
   pass: RoleGroup['pass'] = async (host, view) => {
     this.#hasCards = gpusOf(host).latest.length > 0;
     // The sooner the scan finds a card that somebody uses outside SLURM, the fewer jobs get it.
-    if (this.#hasCards) await gpusOf(host).cards(view.wallMs, intervalMs / 2);
+    if (this.#hasCards) await gpusOf(host).cards(view.nowMs, intervalMs / 2);
     if (!this.#hasCards || (await host.listFolder(folders.gpuJobs)).length === 0) return [];
     const uses = await this.#read(host);
     const cards = (await gpuUsage(host, view)).filter(({ busyPercent }) => busyPercent >= 0);

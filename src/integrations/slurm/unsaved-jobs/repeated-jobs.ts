@@ -4,6 +4,7 @@
 import type { Host } from '../../../host/host.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import type { ServiceRecord } from '../../../model/state/command.ts';
+import { isRecent } from '../../../model/time.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { jobRecords } from '../commands.ts';
@@ -35,9 +36,10 @@ export function repeatedJobs(
   record: (records: readonly ServiceRecord[]) => Promise<boolean>,
 ): (host: Host, view: ClusterView) => Promise<void> {
   let watch = watchOf(0);
-  return async (host, { nodes, self, wallMs }) => {
+  return async (host, view) => {
+    const { nodes, self } = view;
     const atS = await restoredAtS(host);
-    if (atS === undefined || Math.abs(wallMs - atS * 1000) > repeatWatchMs) return;
+    if (atS === undefined || !isRecent(view, atS * 1000, repeatWatchMs)) return;
     if (watch.atS !== atS) watch = watchOf(atS);
     const { answered, launchedOn, restarted } = watch;
     const request = { beforeS: atS };

@@ -7,6 +7,7 @@ import type { Host } from '../../../host/host.ts';
 import { passesChecks } from '../../../model/checks.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
+import { isRecent } from '../../../model/time.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } from '../commands.ts';
 import { files } from '../names.ts';
@@ -55,7 +56,7 @@ export class ForeignDrain {
       isAutomatic &&
       isSeenBefore &&
       (await isRepaired(host, view, node)) &&
-      this.#backoff.tryNow(view.wallMs)
+      this.#backoff.tryNow(view.nowMs)
     ) {
       await resumeInSlurm(host, node.name);
       this.node = { ...node, words: [] };
@@ -90,5 +91,7 @@ export async function resumeInSlurm(host: Host, name: string): Promise<void> {
 }
 
 /** Several prologs may refuse their jobs at once, so the mark counts for a time, and not for one drain. */
-const hasJustRefused = async (host: Host, { wallMs }: ClusterView) =>
-  Math.abs(wallMs - 1000 * Number(await textOrEmpty(host, files.refusalMark))) < refusalMs;
+async function hasJustRefused(host: Host, view: ClusterView): Promise<boolean> {
+  const refusedAtS = Number(await textOrEmpty(host, files.refusalMark));
+  return isRecent(view, 1000 * refusedAtS, refusalMs);
+}

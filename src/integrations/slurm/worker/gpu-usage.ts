@@ -19,7 +19,7 @@ const scanWaitMs = 800;
 export async function gpuUsage(host: Host, view: ClusterView) {
   const inventory = gpusOf(host);
   if (inventory.latest.length === 0) return [];
-  await Promise.race([inventory.cards(view.wallMs, ageMsMax), host.pause(scanWaitMs)]);
+  await Promise.race([inventory.cards(view.nowMs, ageMsMax), host.pause(scanWaitMs)]);
   const { gpus = 'jobs', integratedGpus } = ruleFor(view, ownNode(view));
   const lines = gresLines(await textOrEmpty(host, files.gresConf), view.self.name).filter(
     ({ name }) => name === 'gpu',

@@ -93,11 +93,9 @@ export function outOfMemoryGroup(): RoleGroup {
       const groups = confines(view) ? await stepGroups(host) : [];
       history = new Map([...history].filter(([group]) => groups.includes(group)));
       for (const group of groups) {
-        const sample = await sampleOf(host, group, view.wallMs);
+        const sample = await sampleOf(host, group, view.nowMs);
         if (sample === undefined) continue;
-        const recent = (history.get(group) ?? []).filter(
-          ({ atMs }) => Math.abs(view.wallMs - atMs) <= stormWindowMs,
-        );
+        const recent = (history.get(group) ?? []).filter(({ atMs }) => view.nowMs - atMs <= stormWindowMs);
         const samples = [...recent, sample];
         history.set(group, samples);
         if (!isStorm(samples)) continue;

@@ -9,7 +9,7 @@ import { jobScratchShare } from '../../../model/scratch.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { ruleFor } from '../../../model/shares.ts';
 import { sitesOf } from '../../../model/sites.ts';
-import { type ClusterView, isOnLoopback, type ViewNode } from '../../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Ledger } from '../../../reconcile/ledger.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { type Card, memoryFeatures, whyWithheld } from '../../gpu/card.ts';
@@ -44,7 +44,7 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   if (share?.cores === 0 || share?.memoryMib === 0)
     throw new Waiting('slurmd', 'waiting for Kubernetes to release the share of jobs');
   const { gpuShards: shards = 0, integratedGpus } = ruleFor(view, own);
-  const cards = await gpusOf(host).cards(view.wallMs);
+  const cards = await gpusOf(host).cards(view.nowMs);
   const working = share?.gpus === false ? [] : cards.filter(each => whyWithheld(each, integratedGpus) === '');
   const free = working.filter(({ outsider }) => outsider === undefined);
   const present = await textOrEmpty(host, files.gresConf);
@@ -63,8 +63,7 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   return {
     share,
     reservedCores: share ? Math.max(0, (own.facts.cores ?? 0) - share.cores) : 0,
-    scratchMib:
-      own.capabilities.includes('logins') && !isOnLoopback(view) ? await scratchMibOn(host, view) : 0,
+    scratchMib: own.capabilities.includes('logins') ? await scratchMibOn(host, view) : 0,
     features: [
       ...new Set([
         ...featuresOf(
@@ -82,9 +81,9 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
 }
 
 /** The logins controller reports why there is none. */
-async function scratchMibOn(host: Host, { wallMs }: ClusterView): Promise<number> {
+async function scratchMibOn(host: Host, { nowMs }: ClusterView): Promise<number> {
   const scratch = await scratchOf(host)
-    .ensure(wallMs)
+    .ensure(nowMs)
     .catch(() => undefined);
   return Math.floor((jobScratchShare * (scratch?.bytes ?? 0)) / 2 ** 20);
 }

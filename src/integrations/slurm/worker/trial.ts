@@ -67,7 +67,7 @@ export class Trial {
     const { self } = view;
     const goal = `${view.clusterId} ${ready.token} ${self.name}`;
     if ((await textOf(host, this.#file)) === goal) return ready;
-    if (this.#attempts.tryNow(view.wallMs)) {
+    if (this.#attempts.tryNow(view.nowMs)) {
       const others = view.nodes.filter(
         each =>
           each.id !== self.id &&

@@ -80,6 +80,7 @@ export class K3sBench {
               return request(asked.k3s, asked.machine.host, name, input, id).catch(() => undefined);
             },
           },
+          nowMs: () => this.wallMs,
           wallMs: () => this.wallMs,
         },
         clientOn(this.k3s, machine),

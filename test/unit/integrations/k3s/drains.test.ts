@@ -7,7 +7,7 @@ import { holdUpOf, overdue } from '../../../../src/integrations/k3s/coordinator/
 import { advanced } from '../../../../src/integrations/k3s/leader/progress.ts';
 import { reportShape } from '../../../../src/model/report.ts';
 import { fenceIn } from '../../../../src/reconcile/fencing.ts';
-import { operatorDrain } from '../views.ts';
+import { clocksAt, operatorDrain } from '../views.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
 import { leaveWith, podWith as pod } from './samples.ts';
@@ -250,7 +250,7 @@ test('only a pod that is a minute past its grace period is overdue', () => {
     leaving('held', 40_000),
   ];
   assert.deepEqual(
-    overdue(pods, 100_000).map(({ name }) => name),
+    overdue(pods, clocksAt(100_000)).map(({ name }) => name),
     ['held'],
   );
 });

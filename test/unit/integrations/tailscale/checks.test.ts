@@ -28,7 +28,7 @@ async function world(t: TestContext) {
   });
   const nodes = [node('atlas', 1), node('borea', 2), node('ceres', 3, { kind: 'laptop' })];
   const reportAfter = async (ms: number) => {
-    const view = { self: { id: 'atlas' }, nodes, wallMs: startMs + ms } as unknown as ClusterView;
+    const view = { self: { id: 'atlas' }, nodes, nowMs: ms, wallMs: startMs + ms } as unknown as ClusterView;
     return (await checks.pass(new MemoryHost(), view)).map(({ role, detail }) => `${role}: ${detail}`).join();
   };
   const setup = async () =>

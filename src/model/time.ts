@@ -1,0 +1,27 @@
+// Measures time from a timestamp, which is a wall-clock time that another process has written into the log or into a file. Pure.
+
+export interface Clocks {
+  /** Monotonic time, in milliseconds since an arbitrary start. Use it to measure elapsed time. It means nothing to another process. */
+  readonly nowMs: number;
+  /** Wall-clock time, in milliseconds since the Unix epoch. Use it for schedules, for display, and to write a timestamp. */
+  readonly wallMs: number;
+  /** How far the wall clock has jumped since this process first asked about the timestamp, in milliseconds; positive for forwards. */
+  readonly clockJumpMs: (timestampMs: number) => number;
+}
+
+type WallClock = Pick<Clocks, 'wallMs' | 'clockJumpMs'>;
+
+/** Milliseconds since the timestamp; negative for one in the future. After the first call, a jump of the wall clock changes nothing. */
+export function ageMsOf({ wallMs, clockJumpMs }: WallClock, timestampMs: number): number {
+  return wallMs - clockJumpMs(timestampMs) - timestampMs;
+}
+
+/** Whether the timestamp is less than `limitMs` old. One that is as far in the future comes from a wrong clock, and is not recent. */
+export function isRecent(clocks: WallClock, timestampMs: number, limitMs: number): boolean {
+  return isNear(ageMsOf(clocks, timestampMs), 0, limitMs);
+}
+
+/** Whether two wall-clock times differ by less than `limitMs`. A schedule that asks this goes on after the clock was set back. */
+export function isNear(oneMs: number, otherMs: number, limitMs: number): boolean {
+  return Math.abs(oneMs - otherMs) < limitMs;
+}
