@@ -4,6 +4,7 @@
 import type { Host } from '../host/host.ts';
 import { versionQueryTimeoutMs } from '../host/limits.ts';
 import { systemOf } from '../host/os-release.ts';
+import { tryRun } from '../host/run-checked.ts';
 import { gpusOnPci } from '../integrations/gpu/pci.ts';
 import { machineIdentity } from '../integrations/tailscale/enrolment.ts';
 import { type Facts, type GpuModel, gpuModelsMax } from '../model/facts.ts';
@@ -90,8 +91,7 @@ async function outputOf(
   args: readonly string[],
   timeoutMs: number,
 ): Promise<string> {
-  const { exitCode, stdout } = await host.run(program, args, { timeoutMs });
-  return exitCode === 0 ? stdout : '';
+  return (await tryRun(host, program, args, { timeoutMs })) ?? '';
 }
 
 /** Keeps only printable ASCII, because the text is displayed in terminals on other machines. */

@@ -1,7 +1,8 @@
 // Describes a job in the same words for `clusterctl job show` and the page.
+
+import { sizeText, spanText } from '../model/text.ts';
 import type { JobDetails__Output } from './gen/clusteros/v1/JobDetails.ts';
 import type { TaskCount__Output } from './gen/clusteros/v1/TaskCount.ts';
-import { spanText } from './text.ts';
 
 const stateTexts: Readonly<Record<string, string>> = {
   PENDING: 'waiting',
@@ -13,8 +14,7 @@ export const stateText = (state: string) => stateTexts[state] ?? state.toLowerCa
 export const tasksText = (tasks: readonly TaskCount__Output[]) =>
   tasks.map(({ state, count }) => `${count} ${stateText(state)}`).join(', ');
 
-export const mibText = (mib: number) =>
-  mib < 1024 ? `${mib} MiB` : `${(mib / 1024).toFixed(mib < 10_240 ? 1 : 0)} GiB`;
+export const mibText = (mib: number) => (mib === 0 ? '0 MiB' : sizeText(mib * 2 ** 20));
 
 export interface ResourceRow {
   readonly what: string;

@@ -1,6 +1,6 @@
 // Maps failures to exit codes, error messages and hints. Scripts rely on the exit codes, so they must not change.
 import type { AdminError } from '../api/admin-client.ts';
-import { spanText } from '../api/text.ts';
+import { spanText } from '../model/text.ts';
 
 export const exitCode = {
   done: 0,

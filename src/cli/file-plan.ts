@@ -1,7 +1,7 @@
 // Shows what a command is going to do to people's files.
 import type { FilePlan__Output } from '../api/gen/clusteros/v1/FilePlan.ts';
 import type { Place__Output } from '../api/gen/clusteros/v1/Place.ts';
-import { countText, sizeText } from '../api/text.ts';
+import { countText, sizeText } from '../model/text.ts';
 import { agrees, plain, type Shell } from './shell.ts';
 
 type Place = Pick<Place__Output, 'member' | 'path' | 'effect' | 'files' | 'bytes' | 'isComplete'>;

@@ -2,7 +2,7 @@
 
 import { AdminError } from '../api/admin-client.ts';
 import { operationText } from '../api/operations.ts';
-import { spanText } from '../api/text.ts';
+import { spanText } from '../model/text.ts';
 import { CliError, exitCode } from './exit.ts';
 import { untilDone } from './progress.ts';
 import { note } from './shell.ts';

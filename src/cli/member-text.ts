@@ -1,7 +1,7 @@
 // Formats member details: address, round-trip time, message loss, last-seen time and tags.
 
 import type { Member__Output } from '../api/gen/clusteros/v1/Member.ts';
-import { ageText } from '../api/text.ts';
+import { ageText } from '../model/text.ts';
 import { seenNowMs } from './limits.ts';
 import type { Column } from './output.ts';
 

@@ -1,7 +1,7 @@
 // The base class of all commands. Adds the common options to commands that contact the agent.
 import { Command, Option, type OptionValues } from 'commander';
 import { type AdminClient, AdminError, isViewerAt, openAdminClient } from '../api/admin-client.ts';
-import { durationMsFrom, spanText } from '../api/text.ts';
+import { durationMsFrom, spanText } from '../model/text.ts';
 import { endpointOf, readClusters } from './clusters.ts';
 import { agentFailure, exitCode, usageError } from './exit.ts';
 import { commonOptionsTitle } from './help.ts';

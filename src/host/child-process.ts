@@ -11,12 +11,14 @@ export interface Outcome {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
+  /** Set if the program was killed because it did not finish in time. */
+  readonly hasTimedOut?: true;
 }
 
-const late = 'did not finish within';
+export const isMissing = ({ exitCode }: Pick<Outcome, 'exitCode'>): boolean => exitCode === 127;
 
-/** Whether `text`, which is a program's `stderr` or an error that quotes it, says that the program has timed out. */
-export const reportsTimeout = (text: string): boolean => text.includes(late);
+/** Whether the program gave no answer of its own: it timed out, got a signal, or could not start. */
+export const wasKilled = ({ exitCode }: Pick<Outcome, 'exitCode'>): boolean => exitCode < 0;
 
 export interface RunOptions {
   /** May be infinite. */
@@ -81,8 +83,8 @@ export async function runChild(
 ): Promise<Outcome> {
   const command = [program, ...args];
   const key = command.join('\0');
-  const lateText = `${program} ${late} ${options.timeoutMs} ms`;
-  if (stuck.has(key)) return { exitCode: -1, stdout: '', stderr: lateText };
+  const lateText = `${program} did not finish within ${options.timeoutMs} ms`;
+  if (stuck.has(key)) return { exitCode: -1, stdout: '', stderr: lateText, hasTimedOut: true };
   const changesUser = command.some(word => /(^|\/)setpriv$/.test(word));
   await turns.run(() => nextTurn());
   let child: Spawned;
@@ -106,7 +108,12 @@ export async function runChild(
     clearTimeout(mark);
     stuck.delete(key);
   });
-  return { exitCode: -1, stdout: pipes.output.stdout, stderr: pipes.output.stderr + lateText };
+  return {
+    exitCode: -1,
+    stdout: pipes.output.stdout,
+    stderr: pipes.output.stderr + lateText,
+    hasTimedOut: true,
+  };
 }
 
 /** Resolves with undefined after `timeoutMs`. The timer also keeps this process alive, which a signal handler does not. */

@@ -6,6 +6,7 @@ import type { User } from '../model/users.ts';
 import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
+import { runChecked } from './run-checked.ts';
 
 /** Returns the entries with these names or IDs (getent(1)), split into fields. @throws ServiceError when getent fails */
 export async function entriesOf(
@@ -14,12 +15,12 @@ export async function entriesOf(
   keys: readonly string[],
 ): Promise<readonly (readonly string[])[]> {
   if (keys.length === 0) return [];
-  const { exitCode, stdout, stderr } = await host.run('getent', [database, ...keys], {
+  const stdout = await runChecked(host, 'getent', [database, ...keys], {
     timeoutMs: commandTimeoutMs,
+    // Exit code 2: some names were not found.
+    accepted: [0, 2],
+    explain: ({ stderr }) => new ServiceError('unexpected', `"getent ${database}" failed: ${stderr}`),
   });
-  // Exit code 2: some names were not found.
-  if (exitCode !== 0 && exitCode !== 2)
-    throw new ServiceError('unexpected', `"getent ${database}" failed: ${stderr}`);
   return stdout.split('\n').map(line => line.split(':'));
 }
 

@@ -4,9 +4,11 @@ import { probeFolder, sharedFolder, storageInUse } from '../model/home.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Shared } from '../model/tasks.ts';
 import type { ClusterView } from '../model/view.ts';
-import { isGenerated, textOrEmpty } from './file-text.ts';
+import { isGenerated } from './file-text.ts';
 import type { Host } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
+import { mountAt } from './mounts.ts';
+import { runChecked } from './run-checked.ts';
 
 export const homeUnit = 'cluster.mount';
 
@@ -18,10 +20,8 @@ export const isMounted = async (host: Host): Promise<boolean> =>
  * The file system that is mounted at /cluster, if any. Reads only the kernel's mount table, because accessing the folder can hang.
  */
 export async function presentMount(host: Host): Promise<Present | undefined> {
-  const lines = (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' '));
-  // If several file systems are mounted there, only the last one is visible.
-  const [source = '', , type = ''] = lines.findLast(([, folder]) => folder === sharedFolder) ?? [];
-  return type === '' ? undefined : { source, type };
+  const mount = await mountAt(host, sharedFolder);
+  return mount && { source: mount.source, type: mount.type };
 }
 
 export type Present = { readonly source: string; readonly type: string };
@@ -34,12 +34,14 @@ export interface Space {
 /** Queries the mounted file system. @throws ServiceError if the storage is not responding */
 export async function spaceInHome(host: Host): Promise<Space> {
   const args = ['--file-system', '--format', '%a %f %b %S', sharedFolder];
-  const { exitCode, stdout } = await host.run('stat', args, { timeoutMs: homeAnswerTimeoutMs });
-  if (exitCode !== 0)
-    throw new ServiceError(
-      'home-unavailable',
-      `${sharedFolder} is not responding, so programs that use it will hang: check the machines that store the shared folders`,
-    );
+  const stdout = await runChecked(host, 'stat', args, {
+    timeoutMs: homeAnswerTimeoutMs,
+    explain: () =>
+      new ServiceError(
+        'home-unavailable',
+        `${sharedFolder} is not responding, so programs that use it will hang: check the machines that store the shared folders`,
+      ),
+  });
   const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
   return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };
 }

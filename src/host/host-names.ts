@@ -1,12 +1,12 @@
 // Makes each member's name resolve to its cluster address (hosts(5)). Debian resolves a machine's own name to 127.0.1.1, where the other
 // nodes of a job cannot reach it.
 import type { ClusterView } from '../model/view.ts';
+import { Block } from './blocks.ts';
 import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 
 export const hostsFile = '/etc/hosts';
-const begin = '# BEGIN ClusterOS members. Changes in this block will be lost.\n';
-const end = '# END ClusterOS members.\n';
+const block = new Block('ClusterOS members');
 const hidden = '#clusteros# ';
 
 interface Entry {
@@ -16,18 +16,19 @@ interface Entry {
 
 /** Returns the file with a block for `entries`, and comments out other lines with their names. Without entries, undoes both. Pure. */
 export function hostsText(present: string, entries: readonly Entry[]): string {
-  const original = present.replace(new RegExp(`${begin}.*?${end}`, 'gs'), '').replaceAll(hidden, '');
+  const original = block.removedFrom(present).replaceAll(hidden, '');
   if (entries.length === 0) return original;
   const taken = new Set(entries.flatMap(({ names }) => names.map(name => name.toLowerCase())));
-  const block = [...entries];
+  const ours = [...entries];
   const lines = original.split('\n').map(line => {
     const [ip = '', ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
     const others = names.filter(name => !taken.has(name.toLowerCase()));
     if (others.length === names.length) return line;
-    if (others.length > 0) block.push({ ip, names: others });
+    if (others.length > 0) ours.push({ ip, names: others });
     return `${hidden}${line}`;
   });
-  return `${begin}${block.map(({ ip, names }) => `${ip}\t${names.join(' ')}\n`).join('')}${end}${lines.join('\n')}`;
+  const ourLines = ours.map(({ ip, names }) => `${ip}\t${names.join(' ')}`);
+  return `${block.textOf(ourLines)}${lines.join('\n')}`;
 }
 
 export async function writeHosts(host: Host, entries: readonly Entry[]): Promise<void> {

@@ -1,21 +1,60 @@
-// Reads the kernel's mount table (proc_pid_mounts(5)), which never waits for a file system. Pure.
+// Reads the kernel's mount table (proc_pid_mounts(5)), which never waits for a file system.
+import { textOrEmpty } from './file-text.ts';
+import type { Host } from './host.ts';
+import { commandTimeoutMs } from './limits.ts';
 
 export const mountsFile = '/proc/self/mounts';
 
 export interface Mount {
+  readonly source: string;
   readonly folder: string;
   readonly type: string;
   readonly options: readonly string[];
 }
 
+/** Parses the mount table, or lines of fstab(5) without comments and indentation. */
 export function mountsFrom(text: string): readonly Mount[] {
+  const unescaped = (field: string) =>
+    field.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
   return text.split('\n').flatMap(line => {
-    const [, folder, type = '', options = ''] = line.split(' ');
-    const unescaped = folder?.replace(/\\([0-7]{3})/g, (_, code) =>
-      String.fromCharCode(Number.parseInt(code, 8)),
-    );
-    return unescaped ? { folder: unescaped, type, options: options.split(',') } : [];
+    // A user's mount point can contain other white space, which is not escaped.
+    const [source = '', folder, type = '', options = ''] = line.split(/[ \t]+/);
+    if (!folder) return [];
+    return { source, folder: unescaped(folder), type, options: options.split(',') };
   });
+}
+
+export async function readMounts(host: Host): Promise<readonly Mount[]> {
+  return mountsFrom(await textOrEmpty(host, mountsFile));
+}
+
+/** The file system that is visible at the mount point `folder`. It is the last of those that are mounted there. */
+export async function mountAt(host: Host, folder: string): Promise<Mount | undefined> {
+  return (await readMounts(host)).findLast(each => each.folder === folder);
+}
+
+/** The device number of the first file system at the mount point `folder`, as MAJOR:MINOR (proc_pid_mountinfo(5)). */
+export async function deviceNumberAt(host: Host, folder: string): Promise<string | undefined> {
+  const lines = (await textOrEmpty(host, '/proc/self/mountinfo')).split('\n');
+  const rows = lines.map(line => line.split(' '));
+  const [, , device] = rows.find(([, , , , mountPoint]) => mountPoint === folder) ?? [];
+  return device;
+}
+
+/**
+ * Resolves with these columns of findmnt(8) for the file system that has `path`; empty if that is unknown. Unlike the other functions
+ * here, it follows links, and so waits for the file system.
+ */
+export async function describeMount(
+  host: Host,
+  path: string,
+  columns: readonly string[],
+): Promise<readonly string[]> {
+  const args = ['--noheadings', '--raw', '--nofsroot', `--output=${columns.join(',')}`, '--target', path];
+  const { stdout } = await host.run('findmnt', args, { timeoutMs: commandTimeoutMs });
+  // A mount that covers another comes last.
+  const visible = stdout.trim().split('\n').at(-1);
+  return visible ? visible.split(' ') : [];
 }
 
 export const isWithin = (path: string, folder: string) =>

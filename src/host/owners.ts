@@ -1,10 +1,10 @@
 // Finds out who owns home folders. Only a child process accesses them, because a dead file server would block an agent thread forever.
 
 import { ServiceError } from '../model/service-error.ts';
-import { textOrEmpty } from './file-text.ts';
-import type { Host } from './host.ts';
+import type { Host, Outcome } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
-import { isWithin, mountsFile, mountsFrom, userOf } from './mounts.ts';
+import { isWithin, readMounts, userOf } from './mounts.ts';
+import { runChecked } from './run-checked.ts';
 
 export interface Entry {
   readonly uid: number;
@@ -27,7 +27,7 @@ export interface Entry {
 export async function entriesAt(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry>> {
   if (paths.length === 0) return new Map();
   const covered = new Map<string, Entry>();
-  for (const mount of mountsFrom(await textOrEmpty(host, mountsFile))) {
+  for (const mount of await readMounts(host)) {
     const uid = userOf(mount);
     if (uid === undefined) continue;
     for (const path of paths.filter(each => isWithin(each, mount.folder)))
@@ -47,14 +47,14 @@ export async function entriesAt(host: Host, paths: readonly string[]): Promise<R
 
 async function statOf(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry>> {
   const options = { timeoutMs: homeAnswerTimeoutMs, env: { LC_ALL: 'C' } };
-  const { exitCode, stdout, stderr } = await host.run(
-    'stat',
-    ['--printf=%u %g %f %d %i.%W %n\\0', '--', ...paths],
-    options,
-  );
-  const problem = stderr.split('\n').find(line => line !== '' && !line.endsWith('No such file or directory'));
-  if (exitCode !== 0 && problem !== undefined)
-    throw new ServiceError('home-unavailable', `cannot read the home folders: ${problem}`);
+  const problemIn = ({ stderr }: Outcome) =>
+    stderr.split('\n').find(line => line !== '' && !line.endsWith('No such file or directory'));
+  const stdout = await runChecked(host, 'stat', ['--printf=%u %g %f %d %i.%W %n\\0', '--', ...paths], {
+    ...options,
+    isHarmless: outcome => problemIn(outcome) === undefined,
+    explain: outcome =>
+      new ServiceError('home-unavailable', `cannot read the home folders: ${problemIn(outcome)}`),
+  });
   return new Map(
     stdout
       .split('\0')

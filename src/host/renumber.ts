@@ -6,7 +6,7 @@ import { type Place, surveyBudgetS, surveyTimeoutS } from '../model/file-plan.ts
 import { textOf } from './file-text.ts';
 import { localEntries } from './getent.ts';
 import type { Host } from './host.ts';
-import { commandTimeoutMs } from './limits.ts';
+import { hasNoProcess } from './pgrep.ts';
 import { Task } from './tasks.ts';
 
 /** The plan that must be complete before a new machine gets the cluster's files and keys. */
@@ -26,10 +26,7 @@ export async function isInUse(host: Host, { database, name, from }: Renumbering)
   const isDue = (await localEntries(host, database)).some(
     ([its, , id]) => its === name && Number(id) === from,
   );
-  return (
-    isDue &&
-    (await host.run('pgrep', ['--uid', String(from)], { timeoutMs: commandTimeoutMs })).exitCode !== 1
-  );
+  return isDue && !(await hasNoProcess(host, '--uid', String(from)));
 }
 
 /** Counts the files that the changes of one account affect. @throws Error */

@@ -4,9 +4,10 @@
 import { scratchFolder, scratchImage, scratchReadyFile } from '../model/scratch.ts';
 import { messageOf } from '../model/service-error.ts';
 import { Backoff } from './backoff.ts';
-import { textOf, textOrEmpty } from './file-text.ts';
+import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
+import { mountAt } from './mounts.ts';
 import { entriesAt } from './owners.ts';
 import { SerialQueue } from './serial.ts';
 import { type Space, spaceAt } from './space.ts';
@@ -24,9 +25,8 @@ export interface Scratch extends Space {
 
 /** The loop device of the volume, if that is what /scratch shows. Never touches the folder. */
 export async function mountedVolume(host: Host): Promise<string | undefined> {
-  const mounts = (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' '));
-  const [, loop] =
-    /^\/dev\/(loop\d+)$/.exec(mounts.findLast(([, at]) => at === scratchFolder)?.[0] ?? '') ?? [];
+  const mount = await mountAt(host, scratchFolder);
+  const [, loop] = /^\/dev\/(loop\d+)$/.exec(mount?.source ?? '') ?? [];
   const file = loop && (await textOf(host, `/sys/block/${loop}/loop/backing_file`));
   return file?.trim() === scratchImage ? loop : undefined;
 }

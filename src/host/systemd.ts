@@ -5,6 +5,7 @@ import { ServiceError } from '../model/service-error.ts';
 import { keepFiles, logEnd, textOf, textOrEmpty } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
+import { runChecked, succeeds } from './run-checked.ts';
 import { untraceable } from './untraceable.ts';
 
 /** Everything else in this file needs systemd. An agent without it leaves its machine alone (`enabledControllers`). */
@@ -13,10 +14,9 @@ export async function hasSystemd(host: Host): Promise<boolean> {
 }
 
 export async function isActive(host: Host, unit: string): Promise<boolean> {
-  const { exitCode } = await host.run('systemctl', ['is-active', '--quiet', unit], {
+  return await succeeds(host, 'systemctl', ['is-active', '--quiet', unit], {
     timeoutMs: commandTimeoutMs,
   });
-  return exitCode === 0;
 }
 
 /** Whether a unit is running. Unlike {@link isActive}, this includes a oneshot service. */
@@ -26,12 +26,12 @@ export async function isBusy(host: Host, unit: string): Promise<boolean> {
 
 /** Resolves with the output. @throws ServiceError `unit-failed` */
 export async function systemctl(host: Host, ...args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run('systemctl', args, {
+  return await runChecked(host, 'systemctl', args, {
     timeoutMs: systemdReloadTimeoutMs,
-  });
-  if (exitCode === 0) return stdout;
-  throw new ServiceError('unit-failed', `"systemctl ${args.join(' ')}" failed: ${stderr}`, {
-    hasWaited: true,
+    explain: ({ stderr }) =>
+      new ServiceError('unit-failed', `"systemctl ${args.join(' ')}" failed: ${stderr}`, {
+        hasWaited: true,
+      }),
   });
 }
 

@@ -1,11 +1,11 @@
 // Divides a machine between the system, people, pods and jobs. Pure.
 
 import { z } from 'zod';
-import { counted } from './counted.ts';
 import type { Capability } from './facts.ts';
 import { settingsIn as k3sSettingsIn } from './k3s.ts';
 import { ruleFor } from './shares.ts';
 import { hasOwner } from './tags.ts';
+import { countText } from './text.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export interface Share {
@@ -93,7 +93,7 @@ export function sharesText(view: Pick<ClusterView, 'settings'>, node: ViewNode):
     .filter(([, { memoryMib }]) => memoryMib > 0)
     .map(([name, { cores, memoryMib, gpus }]) => {
       const parts = [
-        cores > 0 && counted(cores, 'core'),
+        cores > 0 && countText(cores, 'core'),
         `${memoryMib} MiB`,
         gpus && gpuCount > 0 && 'the GPUs',
       ];

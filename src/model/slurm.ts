@@ -2,7 +2,6 @@
 // that setting, and no changes are applied. Pure.
 
 import { z } from 'zod';
-import { counted } from './counted.ts';
 import {
   accountingMonthsDefault,
   accountingMonthsMax,
@@ -18,6 +17,7 @@ import {
 } from './limits.ts';
 import { remembered } from './remembered.ts';
 import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
+import { countText } from './text.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 /** In slurm.conf, quotation marks end a value, and # begins a comment. */
@@ -191,12 +191,12 @@ function textsOf({
   return new Map([
     ...partitions.map(each => [`partition ${each.name}`, `: ${partitionText(each)}`] as const),
     ['default memory per CPU', memoryPerCpuMib === 0 ? ': automatic' : `: ${memoryPerCpuMib} MiB`],
-    ['failover', `: after ${counted(failoverSeconds, 'second')}`],
-    ['jobs of an unreachable machine', `: kept for ${counted(keepJobsMinutes, 'minute')}`],
+    ['failover', `: after ${countText(failoverSeconds, 'second')}`],
+    ['jobs of an unreachable machine', `: kept for ${countText(keepJobsMinutes, 'minute')}`],
     [
       'accounting',
       accounts.enabled
-        ? `: records kept for ${counted(accounts.keepMonths, 'month')}`
+        ? `: records kept for ${countText(accounts.keepMonths, 'month')}`
         : accounts.pending
           ? ': as soon as a member can run it'
           : ': off',

@@ -1,20 +1,10 @@
 // Labels and colours for numbers, times and states.
+import { ageText } from '../model/text.ts';
 
-export const plural = (count: number, what: string) =>
-  `${count.toLocaleString()} ${what}${count === 1 ? '' : 's'}`;
 export const sum = <Item>(items: readonly Item[], amount: (item: Item) => number) =>
   items.reduce((total, each) => total + amount(each), 0);
 
-export function ago(atMs: number): string {
-  const seconds = Math.max(0, Math.round((Date.now() - atMs) / 1000));
-  const units = [
-    [86_400, 'd'],
-    [3600, 'h'],
-    [60, 'min'],
-  ] as const;
-  const [size, unit] = units.find(([each]) => seconds >= each) ?? [1, 's'];
-  return `${Math.floor(seconds / size)} ${unit}`;
-}
+export const ago = (atMs: number): string => ageText(Date.now() - atMs);
 
 const tones: Readonly<Record<string, string>> = {
   alive: 'good',

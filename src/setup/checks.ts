@@ -1,6 +1,5 @@
 // Decides whether a machine can create or join a cluster. Reports all problems at once, each with its fix. Pure.
 import type { ClusterFacts } from '../agent/identity/invitation.ts';
-import { spanText } from '../api/text.ts';
 import type { Problem } from '../boot/exit.ts';
 import { clockEarliestMs } from '../host/limits.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
@@ -9,6 +8,7 @@ import { defaultSettings, overlaps } from '../model/k3s.ts';
 import { releases, type System } from '../model/releases.ts';
 import { clusterVersionMax } from '../model/state/cluster-state.ts';
 import { type Grant, overlapFix, overlapText, subordinateOverlaps } from '../model/subordinate-ids.ts';
+import { spanText } from '../model/text.ts';
 
 export interface Machine {
   readonly system: System;

@@ -21,6 +21,7 @@ import { entriesOf } from '../host/getent.ts';
 import { realHost } from '../host/host.ts';
 import { keepOriginal } from '../host/originals.ts';
 import { isInUse, joinPlanIn, placesOf, savePlan } from '../host/renumber.ts';
+import { succeeds } from '../host/run-checked.ts';
 import { agentUnit, hasDesktop, systemctl } from '../host/systemd.ts';
 import { tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
 import { consentFile, hasUfw, keepUfw, rulesFor } from '../integrations/ufw/ufw.ts';
@@ -328,9 +329,7 @@ export class Enrolment {
   /** @throws BootError with the agent's last words if systemd has given up on it */
   async requireAgent(): Promise<void> {
     // A systemd that is too busy to answer is asked again later.
-    if (
-      (await host.run('systemctl', ['is-failed', '--quiet', agentUnit], { timeoutMs: 10_000 })).exitCode !== 0
-    )
+    if (!(await succeeds(host, 'systemctl', ['is-failed', '--quiet', agentUnit], { timeoutMs: 10_000 })))
       return;
     const { stdout } = await host.run(
       'journalctl',

@@ -8,7 +8,7 @@ export async function recoverHere(): Promise<void> {
   const host = realHost();
   await systemctl(host, 'stop', agentUnit);
   try {
-    await runChecked(host, 'node-agent', 'recover', '--from-this-node', '--yes');
+    await runChecked(host, 'node-agent', ['recover', '--from-this-node', '--yes']);
   } finally {
     await systemctl(host, 'start', agentUnit);
   }

@@ -1,6 +1,7 @@
 // Doctor checks that do not need a running agent: clock, network, tailnet and cluster key.
 import type { Host } from '../../host/host.ts';
 import { clockEarliestMs } from '../../host/limits.ts';
+import { succeeds, tryRun } from '../../host/run-checked.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { hostOf, isLoopbackAddress } from '../address.ts';
@@ -32,8 +33,8 @@ export async function clockFinding({ host, wallMs }: MachineInputs): Promise<Fin
       fix,
     );
   const args = ['show', '--property=NTPSynchronized', '--value'];
-  const { exitCode, stdout } = await host.run('timedatectl', args, { timeoutMs: doctorTimeoutMs });
-  if (exitCode !== 0) return ok('clock', `${now}; cannot check whether the clock is synchronised`);
+  const stdout = await tryRun(host, 'timedatectl', args, { timeoutMs: doctorTimeoutMs });
+  if (stdout === undefined) return ok('clock', `${now}; cannot check whether the clock is synchronised`);
   return stdout.trim() === 'yes'
     ? ok('clock', `${now}, synchronised`)
     : note(
@@ -92,8 +93,8 @@ export async function dnsFinding(
   const { hostname } = url;
   if (/^[\d.]+$|:/.test(hostname))
     return skipped('dns', `the control server is specified by IP address (${hostname})`);
-  const { exitCode } = await host.run('getent', ['ahosts', hostname], { timeoutMs: doctorTimeoutMs });
-  if (exitCode === 0) return ok('dns', `${hostname} resolves`);
+  const resolves = await succeeds(host, 'getent', ['ahosts', hostname], { timeoutMs: doctorTimeoutMs });
+  if (resolves) return ok('dns', `${hostname} resolves`);
   const fix = 'check "resolvectl status" and /etc/resolv.conf';
   const text = `cannot resolve ${hostname}, the tailnet's control server`;
   return stage?.name === 'ready'

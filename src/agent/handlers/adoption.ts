@@ -10,12 +10,12 @@ import {
   type Survey,
   uidsOf,
 } from '../../model/accounts.ts';
-import { bytesText, counted } from '../../model/counted.ts';
 import { isHere } from '../../model/drains.ts';
 import { shortfallOf } from '../../model/file-plan.ts';
 import { homesFolder, isShared, storageInUse } from '../../model/home.ts';
 import { isSystemId, sshKeysMax } from '../../model/limits.ts';
 import { covers, type Grant } from '../../model/subordinate-ids.ts';
+import { countText, sizeText } from '../../model/text.ts';
 import { noUsers, settingsIn } from '../../model/users.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 import { surveyAccounts, surveyGrants } from '../../reconcile/survey.ts';
@@ -112,8 +112,8 @@ export async function planAdoption(admin: AdminContext, user: NewUser): Promise<
   const moves = isShared(home) && storageInUse(view) !== 'none';
   const changes = former.map(({ member, keys, otherKeys, keepsHome, home: its }) =>
     [
-      `adopt the account ${name} on ${member}, with ${counted(keys.length, 'SSH key')}`,
-      ...(otherKeys > 0 ? [`${counted(otherKeys, 'key')} with options will not be taken over`] : []),
+      `adopt the account ${name} on ${member}, with ${countText(keys.length, 'SSH key')}`,
+      ...(otherKeys > 0 ? [`${countText(otherKeys, 'key')} with options will not be taken over`] : []),
       moves && !keepsHome
         ? `its home becomes ${home}, and ${its} stays as it is`
         : `it keeps the home ${its} there`,
@@ -165,7 +165,7 @@ export const copyUserFiles: Handler<'CopyUserFiles'> = async (admin, { name, mem
     if (shortfall === 0) return { plan };
     throw rejected(
       'no-room',
-      `there is ${bytesText(shortfall)} too little room in ${plan.target}: delete files, or raise the quota with "clusterctl user set"`,
+      `there is ${sizeText(shortfall)} too little room in ${plan.target}: delete files, or raise the quota with "clusterctl user set"`,
     );
   }
   const { result, ...status } = await askMember(admin, node, 'users.copyHome', { name, id });

@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigChange } from '../../api/gen/clusteros/v1/ConfigChange.ts';
-import { listed } from '../../api/text.ts';
 import { isEnded } from '../../membership/member.ts';
 import { runnerIn } from '../../model/backup.ts';
 import type { ClusterConfig, Section } from '../../model/config.ts';
@@ -21,6 +20,7 @@ import { tagsIn } from '../../model/members.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import type { Refused } from '../../model/schema.ts';
 import type { CommandOf } from '../../model/state/command.ts';
+import { listed } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { backup as backupSequence } from '../../operations/backup.ts';
 import type { ChangeContext, Validated } from '../../reconcile/controller.ts';

@@ -1,10 +1,11 @@
 // Starts the operations with which a member leaves the cluster, or gives up its name.
-import { counted } from '../../model/counted.ts';
+
 import { isEvacuating, isHere } from '../../model/drains.ts';
 import { storageMembers } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
 import { removalDisruption } from '../../model/placement.ts';
 import { nodeNameFrom } from '../../model/state/command.ts';
+import { countText } from '../../model/text.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
 import { removeMember } from '../../operations/remove-member.ts';
@@ -34,7 +35,7 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
     const { jobs = [] } = await admin.workload();
     return {
       isLast: true,
-      effects: [`end the cluster${jobs.length > 0 ? ` and its ${counted(jobs.length, 'job')}` : ''}`],
+      effects: [`end the cluster${jobs.length > 0 ? ` and its ${countText(jobs.length, 'job')}` : ''}`],
     };
   }
   const [running] = runningOperations(view, 'remove').filter(each => each.node === node.id);

@@ -4,9 +4,8 @@ import type { ClusterStatus__Output } from '../../api/gen/clusteros/v1/ClusterSt
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { Check, Health } from '../../api/health.ts';
 import { activeReports, leaderFault } from '../../api/health.ts';
-import { namesShownMax } from '../../api/limits.ts';
-import { countText, listed, spanText } from '../../api/text.ts';
 import type { DescribedProblem } from '../../model/problems.ts';
+import { countText, listed, someOf, spanText } from '../../model/text.ts';
 import { isOccupied, isTravelling, problemsIn } from './problems.ts';
 import { describe, votersText } from './texts.ts';
 
@@ -87,13 +86,13 @@ function failedCheck(worst: DescribedProblem, others: readonly DescribedProblem[
         same.map(({ member }) => member),
       ).text,
   );
-  return { name: worst.check, ok: false, state: worst.state, detail: someOf(texts), fix: worst.fix };
+  return { name: worst.check, ok: false, state: worst.state, detail: summaryOf(texts), fix: worst.fix };
 }
 
 function membersText(members: readonly Member__Output[]): string {
   const admitted = members.filter(each => each.admitted);
   const present = admitted.filter(each => !isTravelling(each));
-  return someOf([
+  return summaryOf([
     `${present.length} alive`,
     ...admitted.filter(isTravelling).map(({ name }) => `${name} is away`),
     ...present.filter(isOccupied).map(({ name, drain }) => `${name} takes no jobs: ${drain}`),
@@ -136,8 +135,8 @@ function siteTexts(members: readonly Member__Output[]): readonly Passing[] {
   );
   const places = sites.map(([site, same]) => `site${site} has ${namesOf(same)}`);
   return [
-    ['distance', sites.length > 1 ? someOf(places) : undefined],
-    ['home-speed', slow.length > 0 ? someOf(slow) : undefined],
+    ['distance', sites.length > 1 ? summaryOf(places) : undefined],
+    ['home-speed', slow.length > 0 ? summaryOf(slow) : undefined],
   ];
 }
 
@@ -159,7 +158,4 @@ function serviceTexts(members: readonly Member__Output[]): readonly Passing[] {
   });
 }
 
-function someOf(texts: readonly string[]): string {
-  const shown = texts.slice(0, namesShownMax).join('; ');
-  return texts.length > namesShownMax ? `${shown}; and ${texts.length - namesShownMax} more` : shown;
-}
+const summaryOf = (texts: readonly string[]) => someOf(texts, { separator: '; ' });

@@ -4,8 +4,8 @@ import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { Operation__Output } from '../../api/gen/clusteros/v1/Operation.ts';
 import { activeReports, levelOf } from '../../api/health.ts';
 import { isUnsettling, operationText, standingFailures } from '../../api/operations.ts';
-import { listed } from '../../api/text.ts';
 import type { Problem, ProblemOf } from '../../model/problems.ts';
+import { listed } from '../../model/text.ts';
 
 export interface Observations {
   readonly status: ClusterStatus__Output;

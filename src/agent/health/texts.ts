@@ -1,6 +1,7 @@
 // The words for each problem. Pure.
-import { ageText, listed } from '../../api/text.ts';
+
 import type { Description, ProblemArguments, ProblemCode, ProblemOf } from '../../model/problems.ts';
+import { ageText, listed } from '../../model/text.ts';
 
 /** The members that have the same problem. `name` is the first of them. */
 type Subject = Readonly<Record<'who' | 'name' | 'is', string>>;

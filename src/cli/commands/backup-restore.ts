@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
-import { ageText, countText, sizeText } from '../../api/text.ts';
 import { homesFolder, sharedFolder } from '../../model/folders.ts';
+import { ageText, countText, sizeText } from '../../model/text.ts';
 import { usageError } from '../exit.ts';
 import { planLines } from '../file-plan.ts';
 import { readInput } from '../files.ts';

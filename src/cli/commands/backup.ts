@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import type { FileVersion__Output } from '../../api/gen/clusteros/v1/FileVersion.ts';
-import { ageText, sizeText } from '../../api/text.ts';
+import { ageText, sizeText } from '../../model/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { writeNewFile } from '../files.ts';
 import { followOperation } from '../follow.ts';

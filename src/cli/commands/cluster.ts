@@ -1,5 +1,6 @@
 // `clusterctl cluster`: manages the list of clusters that this computer can administer over the tailnet.
 import { openAdminClient } from '../../api/admin-client.ts';
+import { countText } from '../../model/text.ts';
 import { type Clusters, readClusters, writeClusters } from '../clusters.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { formats, type Noun, printList } from '../output.ts';
@@ -95,10 +96,7 @@ async function add(
     current: name,
     clusters: { ...clusters, [name]: [...new Set([host, ...addresses])] },
   });
-  note(
-    shell,
-    `Switched to cluster ${name} (${members.length} ${members.length === 1 ? 'member' : 'members'}).`,
-  );
+  note(shell, `Switched to cluster ${name} (${countText(members.length, 'member')}).`);
 }
 
 /** Returns the list of clusters. @throws CliError if `name` is not in the list */

@@ -1,6 +1,6 @@
 // `clusterctl home use-copy` and `clusterctl home verify`.
 import { AdminError } from '../../api/admin-client.ts';
-import { sizeText } from '../../api/text.ts';
+import { sizeText } from '../../model/text.ts';
 import { CliError, exitCode, withSetupErrors } from '../exit.ts';
 import { print } from '../output.ts';
 import { untilDone, withProgress } from '../progress.ts';

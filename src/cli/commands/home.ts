@@ -1,7 +1,7 @@
 // `clusterctl home`: chooses where /cluster is stored, and shows how full it is.
 
 import type { HomeFolder__Output } from '../../api/gen/clusteros/v1/HomeFolder.ts';
-import { sizeText } from '../../api/text.ts';
+import { sizeText } from '../../model/text.ts';
 import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';

@@ -1,7 +1,7 @@
 // `clusterctl job show`: says why a job waits or has ended.
 import type { JobDetails__Output } from '../../api/gen/clusteros/v1/JobDetails.ts';
 import { type ResourceRow, resourcesOf, startText, stateText, tasksText } from '../../api/job-text.ts';
-import { ageText } from '../../api/text.ts';
+import { ageText } from '../../model/text.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { type Column, detailFormats, print, tableText } from '../output.ts';
 import { withProgress } from '../progress.ts';

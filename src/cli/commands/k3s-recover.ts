@@ -2,7 +2,7 @@
 // Kubernetes cluster after all servers are lost.
 import type { Datastore__Output } from '../../api/gen/clusteros/v1/Datastore.ts';
 import type { Snapshot__Output } from '../../api/gen/clusteros/v1/Snapshot.ts';
-import { ageText } from '../../api/text.ts';
+import { ageText } from '../../model/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { followOperation } from '../follow.ts';
 import { recoverTimeoutMsDefault } from '../limits.ts';

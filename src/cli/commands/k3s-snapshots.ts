@@ -1,7 +1,7 @@
 // `clusterctl k3s snapshot`: lists and creates snapshots of the Kubernetes datastore.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { Snapshot__Output } from '../../api/gen/clusteros/v1/Snapshot.ts';
-import { ageText } from '../../api/text.ts';
+import { ageText, sizeText } from '../../model/text.ts';
 import { exitCode, usageError } from '../exit.ts';
 import { snapshotTimeoutMsDefault } from '../limits.ts';
 import { formats, type Noun, printList } from '../output.ts';
@@ -14,7 +14,7 @@ const snapshotNoun = (nowMs: number): Noun<Snapshot__Output> => ({
     { title: 'SNAPSHOT', widthMin: 12, cell: ({ name }) => name },
     { title: 'MEMBER', widthMin: 6, cell: ({ member }) => member },
     { title: 'AGE', widthMin: 4, cell: ({ atMs }) => ageText(nowMs - atMs) },
-    { title: 'SIZE', cell: ({ bytes }) => `${(bytes / 1024 / 1024).toFixed(1)} MiB` },
+    { title: 'SIZE', cell: ({ bytes }) => sizeText(bytes) },
   ],
 });
 

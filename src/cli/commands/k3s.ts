@@ -1,5 +1,5 @@
 // `clusterctl k3s`: creates kubeconfigs, and backs up, restores or recovers the Kubernetes datastore.
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { exitCode } from '../exit.ts';
 import { installTimeoutMs } from '../limits.ts';
 import { detailFormats } from '../output.ts';

@@ -1,7 +1,7 @@
 // `clusterctl cluster leader`: shows the leader, and whether a majority of the voters still supports it. `leader transfer` changes the leader.
 
 import type { Leader__Output } from '../../api/gen/clusteros/v1/Leader.ts';
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { addressColumn } from '../member-text.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
 import { note } from '../shell.ts';

@@ -1,7 +1,7 @@
 // `clusterctl member drain`: stops a member from accepting new work and waits for its current work to finish. `clusterctl member resume`:
 // lets the member accept work again.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';

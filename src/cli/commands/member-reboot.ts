@@ -1,7 +1,7 @@
 // `clusterctl member reboot`: asks the leader to reboot a member without losing work, and shows the progress.
 import { AdminError } from '../../api/admin-client.ts';
 import { operationText } from '../../api/operations.ts';
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';

@@ -5,7 +5,7 @@ import type { Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { LinkPair__Output } from '../../api/gen/clusteros/v1/LinkPair.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { worstReports } from '../../api/health.ts';
-import { ageText, countText, listed } from '../../api/text.ts';
+import { ageText, countText, listed } from '../../model/text.ts';
 import { lossText, rttText, seenText, tagsText } from '../member-text.ts';
 import { type Column, detailFormats, isTable, type Noun, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';

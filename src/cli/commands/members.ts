@@ -2,8 +2,8 @@
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MemberList__Output } from '../../api/gen/clusteros/v1/MemberList.ts';
 import { levelOf, worstReports } from '../../api/health.ts';
-import { countText, listed, tallyText } from '../../api/text.ts';
 import { mainServices } from '../../model/main-services.ts';
+import { countText, listed, tallyText } from '../../model/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { addressColumn, lossText, rttText, seenText, tagsText } from '../member-text.ts';
 import { formats, isTable, type Noun, printChanges, printList } from '../output.ts';

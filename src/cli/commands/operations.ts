@@ -2,7 +2,7 @@
 
 import type { Operation__Output } from '../../api/gen/clusteros/v1/Operation.ts';
 import { operationText, standingFailures, stepText, whyText } from '../../api/operations.ts';
-import { ageText, countText, spanText, tallyText } from '../../api/text.ts';
+import { ageText, countText, spanText, tallyText } from '../../model/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { followOperation, patiently } from '../follow.ts';
 import { formats, isTable, type Noun, printChanges, printList } from '../output.ts';

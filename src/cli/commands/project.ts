@@ -2,8 +2,8 @@
 
 import { randomUUID } from 'node:crypto';
 import type { ClusterConfig } from '../../model/config.ts';
-import { counted } from '../../model/counted.ts';
 import { projectsFolder } from '../../model/folders.ts';
+import { countText } from '../../model/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { runLocal } from '../local-program.ts';
@@ -88,7 +88,7 @@ async function repair(session: Session, name: string): Promise<number> {
   const { state, text, changed, withheld, ofSystem, failed, cause, repositories } = result;
   if (state !== 'done') throw new CliError(exitCode.failed, text);
   const lines = [
-    `Shared ${counted(changed, 'file')} with the members of ${name}.`,
+    `Shared ${countText(changed, 'file')} with the members of ${name}.`,
     ...(await trust(session, repositories)).map(path => `Your git now trusts ${path}.`),
     withheld > 0 &&
       `Left out ${withheld} that are private or have a second name. To share them, their owners run this command.`,

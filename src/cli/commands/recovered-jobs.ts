@@ -1,7 +1,7 @@
 // `clusterctl service recovered-jobs`: lists the jobs that SLURM lost when its controller failed, with their new IDs.
 import { userInfo } from 'node:os';
 import type { RecoveredJob__Output } from '../../api/gen/clusteros/v1/RecoveredJob.ts';
-import { ageText, countText } from '../../api/text.ts';
+import { ageText, countText } from '../../model/text.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';

@@ -1,7 +1,7 @@
 // `clusterctl run`: runs a shell command as root on members, and groups identical outputs like `clush -b`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AdminError } from '../../api/admin-client.ts';
-import { listed, spanText } from '../../api/text.ts';
+import { listed, spanText } from '../../model/text.ts';
 import { exitCode } from '../exit.ts';
 import { detailFormats, print } from '../output.ts';
 import { withProgress } from '../progress.ts';

@@ -2,7 +2,7 @@
 import { Argument } from 'commander';
 import type { ServicePart__Output } from '../../api/gen/clusteros/v1/ServicePart.ts';
 import type { ServiceStatus__Output } from '../../api/gen/clusteros/v1/ServiceStatus.ts';
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { exitCode, usageError } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';

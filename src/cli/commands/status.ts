@@ -3,7 +3,7 @@ import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import type { Check, Health } from '../../api/health.ts';
 import { activeReports, askHealth } from '../../api/health.ts';
 import { overviewOf, summaryOf } from '../../api/overview.ts';
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { exitCode } from '../exit.ts';
 import { type Column, detailFormats, isTable, print, tableText } from '../output.ts';
 import { note, plain } from '../shell.ts';

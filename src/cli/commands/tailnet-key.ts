@@ -1,6 +1,6 @@
 // `clusterctl key tailnet`: creates Tailscale auth keys for new machines, using OAuth client credentials that are stored in the cluster.
 // Secrets are read from files because command-line arguments are visible to other users.
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { detailFormats, print } from '../output.ts';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askHealth } from '../../api/health.ts';
 import { type Overview, type OverviewMember, overviewOf } from '../../api/overview.ts';
-import { spanText } from '../../api/text.ts';
+import { spanText } from '../../model/text.ts';
 import { topIntervalMs } from '../limits.ts';
 import { type Column, detailFormats, print, tableText } from '../output.ts';
 import { plain } from '../shell.ts';

@@ -1,6 +1,6 @@
 // `clusterctl user usage`: shows what each person has used.
 import type { PersonUse__Output } from '../../api/gen/clusteros/v1/PersonUse.ts';
-import { sizeText } from '../../api/text.ts';
+import { sizeText } from '../../model/text.ts';
 import { exitCode } from '../exit.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { formats, type Noun, printList } from '../output.ts';

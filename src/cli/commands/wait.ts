@@ -1,7 +1,7 @@
 // `clusterctl wait`: lets scripts wait until a condition is met. Also waits for the agent to start if it is not running yet.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import { askHealth, leaderFault } from '../../api/health.ts';
-import { listed, spanText } from '../../api/text.ts';
+import { listed, spanText } from '../../model/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { untilDone } from '../progress.ts';

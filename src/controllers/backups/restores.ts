@@ -3,6 +3,7 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { pieceOf } from '../../host/pieces.ts';
+import { tryRun } from '../../host/run-checked.ts';
 import { Task } from '../../host/tasks.ts';
 import { accountsInBackup, objectsInBackup, ownClusters, stateInBackup } from '../../model/backup.ts';
 import { messageOf } from '../../model/service-error.ts';
@@ -17,10 +18,8 @@ const answerTimeoutS = 130;
 
 /** The groups come from this machine, because system groups are not in the settings. Undefined if it lacks the account. */
 async function accountOf(host: Host, uid: number): Promise<Account | undefined> {
-  const { exitCode, stdout } = await host.run('id', ['--groups', String(uid)], {
-    timeoutMs: commandTimeoutMs,
-  });
-  return exitCode === 0 ? { uid, gids: stdout.trim().split(' ').map(Number) } : undefined;
+  const groups = await tryRun(host, 'id', ['--groups', String(uid)], { timeoutMs: commandTimeoutMs });
+  return groups === undefined ? undefined : { uid, gids: groups.trim().split(' ').map(Number) };
 }
 
 async function readerOf(host: Host, view: ClusterView, uid: number): Promise<InputOf<'list'>> {

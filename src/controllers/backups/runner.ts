@@ -28,6 +28,7 @@ import type { RequestOf } from '../../model/requests.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import { accountingMemberIn } from '../../model/slurm.ts';
 import { type Repository, type Shared, snapshotTop } from '../../model/tasks.ts';
+import { sizeText } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { checkFailure, isCheckDue } from './schedule.ts';
@@ -124,7 +125,7 @@ export class Runner {
       first &&
       `${JSON.stringify(first.slice(0, 120))}${more}, which would take too long to read (sparse, or nested too deeply)`;
     const omitted = [files, await textOrEmpty(host, noteFile)].filter(Boolean).join(', and ');
-    const summary = `backup ${result.backup} has ${result.files} files (${Math.ceil(result.bytes / 2 ** 20)} MiB)`;
+    const summary = `backup ${result.backup} has ${result.files} files (${sizeText(result.bytes)})`;
     return await this.#record(view, operation, 'done', summary, oneLine(omitted));
   }
 

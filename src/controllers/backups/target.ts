@@ -3,7 +3,9 @@ import { dirname } from 'node:path';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, firstUserId } from '../../host/limits.ts';
+import { mountsFrom, readMounts } from '../../host/mounts.ts';
 import { entriesAt } from '../../host/owners.ts';
+import { tryRun } from '../../host/run-checked.ts';
 import { nobodyId } from '../../model/home.ts';
 
 const unitFolder = '/etc/systemd/system';
@@ -12,15 +14,11 @@ const wayTo = (path: string): readonly string[] =>
   path === '/' ? [] : [...wayTo(dirname(path)), path.replace(/\/+$/, '')];
 
 /** The second field of each line of a file in the format of fstab(5). */
-const mountPointsIn = (table: string) =>
-  table
-    .split('\n')
-    .filter(line => !/^\s*#/.test(line))
-    .flatMap(line => line.trim().split(/\s+/)[1] ?? [])
-    .map(field =>
-      field.replace(/\\([0-7]{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8))),
-    )
-    .map(path => path.replace(/(?<=.)\/+$/, ''));
+function mountPointsIn(fstab: string): readonly string[] {
+  const lines = fstab.split('\n').map(line => line.trim());
+  const entries = lines.filter(line => !line.startsWith('#'));
+  return mountsFrom(entries.join('\n')).map(({ folder }) => folder.replace(/(?<=.)\/+$/, ''));
+}
 
 /** The folders at which this machine is meant to have a file system. */
 async function plannedMountPoints(host: Host): Promise<readonly string[]> {
@@ -39,15 +37,13 @@ async function plannedMountPoints(host: Host): Promise<readonly string[]> {
 export async function targetProblem(host: Host, repository: string): Promise<string> {
   if (!repository.startsWith('/')) return '';
   const resolve = async (path: string) => {
-    const { exitCode, stdout } = await host.run('realpath', ['-m', '--', path], {
-      timeoutMs: commandTimeoutMs,
-    });
-    return exitCode === 0 ? stdout.trimEnd() : undefined;
+    const output = await tryRun(host, 'realpath', ['-m', '--', path], { timeoutMs: commandTimeoutMs });
+    return output?.trimEnd();
   };
   const real = await resolve(repository);
   if (real === undefined) return `${repository} does not respond: check its disk`;
   const way = [...new Set([...wayTo(repository), ...wayTo(real)])];
-  const mounted = mountPointsIn(await textOrEmpty(host, '/proc/self/mounts'));
+  const mounted = (await readMounts(host)).map(({ folder }) => folder);
   for (const place of (await plannedMountPoints(host)).filter(each => way.includes(each)))
     if (!mounted.includes((await resolve(place)) ?? place))
       return `nothing is mounted at ${place}, so the backups would go to another disk: connect its disk, and run "mount ${place}"`;

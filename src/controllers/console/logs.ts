@@ -1,6 +1,7 @@
 // Reads this member's logs, and collects its part of a support bundle.
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import type { Command } from '../../host/systemd.ts';
 import { files as slurmFiles } from '../../integrations/slurm/names.ts';
 import type { RequestOf } from '../../model/requests.ts';
@@ -47,8 +48,10 @@ export async function readLog(
     '--show-cursor',
   ];
   const range = cursor === '' ? [`--lines=${lines}`] : [`--after-cursor=${cursor}`, '--lines=2000'];
-  const { exitCode, stdout, stderr } = await host.run('journalctl', [...args, ...range], { timeoutMs });
-  if (exitCode !== 0) throw new Error(`journalctl failed: ${stderr.trim()}`);
+  const stdout = await runChecked(host, 'journalctl', [...args, ...range], {
+    timeoutMs,
+    explain: ({ stderr }) => new Error(`journalctl failed: ${stderr.trim()}`),
+  });
   const end = /(?<=^|\n)-- cursor: (\S+)\n$/.exec(stdout);
   return { text: stdout.slice(0, end?.index), cursor: end?.[1] ?? (stdout === '' ? cursor : '') };
 }

@@ -3,6 +3,7 @@
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { isBusy, startTask } from '../../host/systemd.ts';
 import type { AnswerTo } from '../../model/requests.ts';
@@ -48,12 +49,10 @@ export async function runOnce(
   await host.writeFile(`${folder}/wrapper`, wrapper(run.timeoutS), { mode: 0o600 });
   const oldS = Math.floor(Math.max(0, ((await trustedMs(host)) ?? 0) - keptMs) / 1000);
   const old = ['-mindepth', '1', '-maxdepth', '1', '!', '-newermt', `@${oldS}`];
-  const { exitCode, stderr } = await host.run(
-    'find',
-    [`${dataDir}/runs`, ...old, '-exec', 'rm', '-rf', '{}', '+'],
-    { timeoutMs: commandTimeoutMs },
-  );
-  if (exitCode !== 0) throw new Error(`cannot start the command: ${stderr}`);
+  await runChecked(host, 'find', [`${dataDir}/runs`, ...old, '-exec', 'rm', '-rf', '{}', '+'], {
+    timeoutMs: commandTimeoutMs,
+    explain: ({ stderr }) => new Error(`cannot start the command: ${stderr}`),
+  });
   await startTask(host, ['bash', `${folder}/wrapper`], {
     unit,
     properties: ['IgnoreSIGPIPE=no', 'TimeoutStopSec=5'],

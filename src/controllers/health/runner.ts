@@ -2,10 +2,10 @@
 
 import type { Host } from '../../host/host.ts';
 import { checksRole, service } from '../../model/checks.ts';
-import { counted } from '../../model/counted.ts';
 import { reportListMax } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
+import { countText } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { HealthCheck } from './check.ts';
@@ -79,7 +79,7 @@ export class CheckRunner implements RoleGroup {
     if (open && draining.length === 0)
       return { ...report, state: 'starting', detail: `running the check "${open.check.name}"` };
     if (failing.length === 0)
-      return { ...report, state: 'ready', detail: `${counted(results.length, 'check')} passed` };
+      return { ...report, state: 'ready', detail: `${countText(results.length, 'check')} passed` };
     return {
       ...report,
       state: draining.length > 0 ? 'failing' : 'ready',

@@ -4,7 +4,6 @@ import type { Host } from '../../host/host.ts';
 import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
 import { removeServiceIp } from '../../integrations/nfs/client.ts';
 import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
-import { bytesText } from '../../model/counted.ts';
 import { shortfallOf } from '../../model/file-plan.ts';
 import {
   type HomeSettings,
@@ -22,6 +21,7 @@ import { decideStorage, homeDisruptions, homeWork, removalDisruption } from '../
 import type { Refused } from '../../model/schema.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
+import { sizeText } from '../../model/text.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
@@ -161,7 +161,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     const shortfall = shortfallOf(plan);
     if (shortfall === 0) return { ...validated, plan };
     return {
-      refused: `there is ${bytesText(shortfall)} too little room in ${plan.target}: delete files, or choose another storage`,
+      refused: `there is ${sizeText(shortfall)} too little room in ${plan.target}: delete files, or choose another storage`,
       path: ['storage'],
     };
   },

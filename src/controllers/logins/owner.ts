@@ -3,6 +3,7 @@
 import { batteryStates } from '../../host/batteries.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { sharesOf } from '../../model/division.ts';
 import { hasOwner, isLaptop } from '../../model/tags.ts';
 import { ageMsOf, type Clocks } from '../../model/time.ts';
@@ -24,10 +25,12 @@ export async function seatedUids(host: Host): Promise<readonly number[]> {
 }
 
 async function isOwnerActive(host: Host, clocks: Clocks): Promise<boolean> {
-  const loginctl = (...args: readonly string[]) =>
-    host.run('loginctl', args, { timeoutMs: commandTimeoutMs });
-  const { exitCode, stdout, stderr } = await loginctl('list-sessions', '--no-legend');
-  if (exitCode !== 0) throw new Error(`cannot tell whether the owner is active: ${stderr}`);
+  const options = { timeoutMs: commandTimeoutMs };
+  const loginctl = (...args: readonly string[]) => host.run('loginctl', args, options);
+  const stdout = await runChecked(host, 'loginctl', ['list-sessions', '--no-legend'], {
+    ...options,
+    explain: ({ stderr }) => new Error(`cannot tell whether the owner is active: ${stderr}`),
+  });
   for (const [, id = ''] of stdout.matchAll(/^\s*(\w+) .* seat\d/gm)) {
     const { stdout: session } = await loginctl(
       'show-session',

@@ -4,8 +4,8 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import type { Space } from '../../host/space.ts';
 import { runUnconfined } from '../../host/systemd.ts';
-import { bytesText } from '../../model/counted.ts';
 import { jobScratchShare, scratchFolder } from '../../model/scratch.ts';
+import { sizeText } from '../../model/text.ts';
 
 /** btrfs keeps the rest for its own records. */
 const usableShare = 0.9;
@@ -118,7 +118,7 @@ export async function keepLimitsOn(host: Host, loop: string, volume: Volume): Pr
   if (restBytes > largest.usedBytes && wanted.some(({ id }) => !names.has(id)))
     return `a user has filled it with subvolumes: "btrfs subvolume list ${scratchFolder}" shows whose folder has them`;
   const name = names.get(largest.id);
-  return `${name} has filled ${scratchFolder}/${name} with ${bytesText(largest.usedBytes)}: delete files there`;
+  return `${name} has filled ${scratchFolder}/${name} with ${sizeText(largest.usedBytes)}: delete files there`;
 }
 
 export const isNearlyFull = ({ bytes, roomBytes }: Volume) => roomBytes < 0.05 * bytes;

@@ -1,10 +1,11 @@
 // Gives each user a folder on this machine's own disk, points the TMPDIR of logins there, and deletes what has not been used for a month.
 
 import { z } from 'zod';
-import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
+import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { commandTimeoutMs } from '../../host/limits.ts';
+import { describeMount, readMounts } from '../../host/mounts.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
+import { hasNoProcess } from '../../host/pgrep.ts';
 import { mountedVolume, type Scratch, scratchOf } from '../../host/scratch.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { runUnconfined } from '../../host/systemd.ts';
@@ -42,8 +43,7 @@ async function foldersAt(host: Host, paths: readonly string[]): Promise<Readonly
   });
 }
 
-const mountPoints = async (host: Host) =>
-  (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' ')[1]);
+const mountPoints = async (host: Host) => (await readMounts(host)).map(({ folder }) => folder);
 
 /** A subvolume has a device number of its own, and Apptainer refuses to build an image in a folder whose device is not that of a mount. */
 async function mountOnThemselves(host: Host, folders: readonly string[]): Promise<void> {
@@ -156,9 +156,7 @@ export class ScratchFolders {
     const folders: InputOf<'clean-scratch'>['folders'][number][] = [];
     for (const [name, { uid }] of await this.#created(host)) {
       // On a file server, the user's jobs on other members use the folder too.
-      const isIdle =
-        isLocal &&
-        (await host.run('pgrep', ['--uid', String(uid)], { timeoutMs: commandTimeoutMs })).exitCode === 1;
+      const isIdle = isLocal && (await hasNoProcess(host, '--uid', String(uid)));
       if (uid !== 0) folders.push({ path: folderOf(name), uid, isIdle });
     }
     const input = async () => ({ folders, nowMs: Math.round(wallMs), neededBytes });
@@ -172,7 +170,6 @@ export const neededBytesOn = async (host: Host, scratch: Scratch): Promise<numbe
   neededBytes(scratch.volume ? await subvolumesOn(host, scratch.volume) : [], scratch);
 
 async function isRemote(host: Host): Promise<boolean> {
-  const args = ['--noheadings', '--output=SOURCE', '--target', `${scratchFolder}/`];
-  const { stdout } = await host.run('findmnt', args, { timeoutMs: commandTimeoutMs });
-  return !stdout.trim().split('\n').at(-1)?.startsWith('/dev/');
+  const [source] = await describeMount(host, `${scratchFolder}/`, ['SOURCE']);
+  return !source?.startsWith('/dev/');
 }

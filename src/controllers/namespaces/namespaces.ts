@@ -41,9 +41,9 @@ export function namespacesController(
 /** The firewall translates this address. It needs to be on the machine, which may have no route to it otherwise. */
 async function keepApiAddress(host: Host, isWanted: boolean): Promise<void> {
   if (isWanted && !host.interfaceWith(apiIp))
-    await runChecked(host, 'ip', 'address', 'replace', `${apiIp}/32`, 'dev', 'lo', 'scope', 'host');
+    await runChecked(host, 'ip', ['address', 'replace', `${apiIp}/32`, 'dev', 'lo', 'scope', 'host']);
   if (!isWanted && host.interfaceWith(apiIp))
-    await runChecked(host, 'ip', 'address', 'delete', `${apiIp}/32`, 'dev', 'lo');
+    await runChecked(host, 'ip', ['address', 'delete', `${apiIp}/32`, 'dev', 'lo']);
 }
 
 /** Has a report only if it fails. */

@@ -7,6 +7,7 @@ import { isHere } from '../../model/drains.ts';
 import { formatIn, secretName, service, settingsFrom } from '../../model/notify.ts';
 import { rebootsIn, stepOf } from '../../model/operations.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
+import { someOf } from '../../model/text.ts';
 import { type ClusterView, secretText } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -132,14 +133,7 @@ async function sendMail(host: Host, view: ClusterView): Promise<void> {
   const shown = [...Map.groupBy(lines, line => line.split(':')[0]).values()].flatMap(own =>
     own.map((line, at) => ({ line, at })),
   );
-  const text = shown
-    .toSorted((a, b) => a.at - b.at)
-    .slice(0, jobsMax)
-    .map(({ line }) => line)
-    .join('\n');
-  await send(host, view, {
-    event: 'job',
-    text: lines.length > jobsMax ? `${text}\nand ${lines.length - jobsMax} more` : text,
-  });
+  const inOrder = shown.toSorted((a, b) => a.at - b.at).map(({ line }) => line);
+  await send(host, view, { event: 'job', text: someOf(inOrder, { shownMax: jobsMax, separator: '\n' }) });
   for (const path of paths) await host.removeFile(path);
 }

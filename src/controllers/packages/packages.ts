@@ -6,12 +6,12 @@ import { Installer } from '../../integrations/apt/install.ts';
 import { useRelease } from '../../integrations/apt/release.ts';
 import { matchSources } from '../../integrations/apt/sources.ts';
 import { k3sBranchOf } from '../../integrations/k3s/view.ts';
-import { counted } from '../../model/counted.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { lacksPackages, namesFor, packagesShape, service, settingsIn } from '../../model/packages.ts';
 import { mpiPackages } from '../../model/releases.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
+import { countText } from '../../model/text.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -110,7 +110,7 @@ function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
         } = settings.gpuDrivers
           ? await prepareDrivers(host, view, own, settings.gpuDrivers, await installer.listed())
           : {};
-        summary = `${counted(wanted.length + packages.length, 'package')} installed${note && `; ${note}`}`;
+        summary = `${countText(wanted.length + packages.length, 'package')} installed${note && `; ${note}`}`;
         return [
           ...(ofRelease ? [`cannot change the release: ${ofRelease}`] : []),
           ...(await matchSources(host, [...settings.sources, ...sources])),

@@ -1,5 +1,6 @@
 // Runs the programs that change accounts.
 import type { Host } from '../../host/host.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { accountTimeoutMs } from './limits.ts';
 
 /** Runs a program such as useradd. @throws Error with the program's output if it fails */
@@ -9,7 +10,12 @@ export async function runAccountTool(
   args: readonly string[],
   expected: readonly number[] = [0],
 ): Promise<void> {
-  const { exitCode, stdout, stderr } = await host.run(program, args, { timeoutMs: accountTimeoutMs });
-  if (!expected.includes(exitCode))
-    throw new Error(`${stderr}${stdout}`.trim().replace(/\s+/g, ' ') || `exit code ${exitCode}`);
+  await runChecked(host, program, args, {
+    timeoutMs: accountTimeoutMs,
+    accepted: expected,
+    explain({ exitCode, stdout, stderr }) {
+      const output = `${stderr}${stdout}`.trim().replace(/\s+/g, ' ');
+      return new Error(output || `exit code ${exitCode}`);
+    },
+  });
 }

@@ -9,11 +9,11 @@ import { entriesAt } from '../../host/owners.ts';
 import { advancePlan, savePlan } from '../../host/renumber.ts';
 import { localGrants } from '../../host/subordinate-ids.ts';
 import { queuedJobs } from '../../integrations/slurm/controller/submitters.ts';
-import { counted } from '../../model/counted.ts';
 import { isShared, projectsFolder, storageInUse } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
+import { countText } from '../../model/text.ts';
 import type { UserSettings } from '../../model/users.ts';
 import {
   changesBetween,
@@ -135,7 +135,7 @@ async function removalsIn(host: Host, before: UserSettings, after: UserSettings)
       `remove ${name} from all members and terminate the user's processes. The home folder is kept, and so is an account that a machine had before`,
       ...(count === 0
         ? []
-        : [`cancel ${count === undefined ? 'all jobs' : counted(count, 'job')} of ${name}`]),
+        : [`cancel ${count === undefined ? 'all jobs' : countText(count, 'job')} of ${name}`]),
     ];
   });
 }

@@ -3,6 +3,7 @@
 import { keepFiles, sizeOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { proxyOf } from '../../host/proxy.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import { failureUnconfined, isBusy } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
@@ -97,9 +98,10 @@ export function aptError(output: string): ServiceError {
 
 /** Runs a program that changes nothing, and resolves with its output. @throws ServiceError */
 export async function ask(host: Host, program: string, ...args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run(program, args, query);
-  if (exitCode !== 0) throw aptError(`${stdout}${stderr}`);
-  return stdout;
+  return await runChecked(host, program, args, {
+    ...query,
+    explain: ({ stdout, stderr }) => aptError(`${stdout}${stderr}`),
+  });
 }
 
 /** Returns what apt-get would do with these arguments. @throws ServiceError */

@@ -1,6 +1,7 @@
 // Reads the control fields of packages, and compares their versions.
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { succeeds } from '../../host/run-checked.ts';
 import { byVersion } from '../../model/shipped.ts';
 import { ask } from './apt.ts';
 
@@ -66,8 +67,7 @@ export async function newestOffer(host: Host, name: string, start: string): Prom
 
 /** Compares by deb-version(7). */
 export async function isOlder(host: Host, version: string, than: string): Promise<boolean> {
-  const { exitCode } = await host.run('dpkg', ['--compare-versions', version, 'lt', than], {
+  return await succeeds(host, 'dpkg', ['--compare-versions', version, 'lt', than], {
     timeoutMs: commandTimeoutMs,
   });
-  return exitCode === 0;
 }

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { succeeds } from '../../host/run-checked.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { type InstallScript, needsChecksum, releaseFiles } from '../../model/install-line.ts';
 import type { ReleaseSource } from '../../model/packages.ts';
@@ -21,22 +22,15 @@ const releaseUrlOn = async (host: Host) =>
 async function publishedSum(host: Host, url: string): Promise<string | undefined> {
   const sums = `/run/clusteros-sums-${randomUUID()}`;
   const signature = `${sums}.sig`;
-  const succeeds = async (program: string, ...args: readonly string[]) =>
-    (await host.run(program, args, { timeoutMs: commandTimeoutMs })).exitCode === 0;
+  const options = { timeoutMs: commandTimeoutMs };
   const limits = ['--fail', '--fail-early', '--max-filesize', '1M', '--max-time', String(downloadTimeoutS)];
   // apt depends on one of the two.
   const verifier = (await host.which('gpgv')) ? 'gpgv' : 'sqv';
+  const files = ['-o', sums, `${url}/SHA256SUMS`, '-o', signature, `${url}/SHA256SUMS.sig`];
+  const isDownloaded = await succeeds(host, 'curl', [...limits, ...files], options);
   const isSigned =
-    (await succeeds(
-      'curl',
-      ...limits,
-      '-o',
-      sums,
-      `${url}/SHA256SUMS`,
-      '-o',
-      signature,
-      `${url}/SHA256SUMS.sig`,
-    )) && (await succeeds(verifier, '--keyring', releaseFiles.keyring, signature, sums));
+    isDownloaded &&
+    (await succeeds(host, verifier, ['--keyring', releaseFiles.keyring, signature, sums], options));
   const text = isSigned ? await textOrEmpty(host, sums) : '';
   for (const file of [sums, signature]) await host.removeFile(file);
   return /^([0-9a-f]{64}) {2}install\.sh$/m.exec(text)?.[1];

@@ -1,8 +1,9 @@
 // A whole disk for a copy of the shared folders (`clusterctl home use-disk`). The log has its UUID, so /etc/fstab stays as it is.
 import { z } from 'zod';
-import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { describeMount, readMounts } from '../../host/mounts.ts';
+import { runChecked, tryRun } from '../../host/run-checked.ts';
 import { failureUnconfined, runUnconfined } from '../../host/systemd.ts';
 import { copiesFolder } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
@@ -16,9 +17,11 @@ export const folderOn = (disk: string) => (disk === '' ? copiesFolder : `${copie
 
 /** The UUIDs of the disks that are mounted. */
 export async function mountedDisks(host: Host): Promise<readonly string[]> {
-  const mounts = await textOrEmpty(host, '/proc/self/mounts');
+  const mounts = await readMounts(host);
+  const isMounted = (name: string) =>
+    mounts.some(({ folder, type }) => type === 'ext4' && folder.endsWith(`/${name}`));
   const known = (await host.listFolder(copiesFolder)).filter(name => name.startsWith(prefix));
-  return known.filter(name => mounts.includes(`/${name} ext4 `)).map(name => name.slice(prefix.length));
+  return known.filter(isMounted).map(name => name.slice(prefix.length));
 }
 
 /** @throws ServiceError if the disk is missing */
@@ -44,12 +47,13 @@ export async function unmountDisk(host: Host, disk: string): Promise<void> {
 
 /** Whether the copies on this disk would be on flash memory, other than a card or a stick. Undefined if that is unknown. */
 export async function isSolidState(host: Host, disk: string): Promise<boolean | undefined> {
-  const mount = ['--noheadings', '--first-only', '--nofsroot', '--output=SOURCE', '--target', folderOn(disk)];
-  const source = (await host.run('findmnt', mount, options)).stdout.trim();
+  const [source = ''] = await describeMount(host, folderOn(disk), ['SOURCE']);
   if (!source.startsWith('/dev/')) return undefined;
   const columns = ['--noheadings', '--nodeps', '--raw', '--output=ROTA,RM'];
-  const { exitCode, stdout } = await host.run('lsblk', [...columns, source], options);
-  return exitCode === 0 ? stdout.trim() === '0 0' && !source.startsWith('/dev/mmcblk') : undefined;
+  const flags = await tryRun(host, 'lsblk', [...columns, source], options);
+  if (flags === undefined) return undefined;
+  const isSdCard = source.startsWith('/dev/mmcblk');
+  return flags.trim() === '0 0' && !isSdCard;
 }
 
 const device = z.object({
@@ -68,15 +72,19 @@ const refusal = (detail: string) => new ServiceError('bad-disk', detail, { isPer
 export async function checkDisk(host: Host, path: string, neededBytes: number): Promise<string> {
   if (!/^\/dev\/[\w/:.+-]+$/.test(path)) throw refusal(`invalid disk "${path}": use a path such as /dev/sdb`);
   const columns = '--output=PATH,TYPE,SIZE,RO,MODEL,MOUNTPOINT';
-  const listed = await host.run('lsblk', ['--json', '--bytes', '--tree', columns, path], options);
-  if (listed.exitCode !== 0)
-    throw refusal(`${path} is not a disk: run "lsblk" on that member to list the disks`);
-  const [disk] = z.object({ blockdevices: z.tuple([device]) }).parse(JSON.parse(listed.stdout)).blockdevices;
+  const listed = await runChecked(host, 'lsblk', ['--json', '--bytes', '--tree', columns, path], {
+    ...options,
+    explain: () => refusal(`${path} is not a disk: run "lsblk" on that member to list the disks`),
+  });
+  const [disk] = z.object({ blockdevices: z.tuple([device]) }).parse(JSON.parse(listed)).blockdevices;
   if (disk.mountpoint !== null || disk.ro) throw refusal(`${path} is ${disk.ro ? 'read-only' : 'in use'}`);
-  // Exit code 2: no signature was found (blkid(8)).
-  const probed = await host.run('blkid', ['--probe', '--output=export', path], options);
-  const signature = /^(?:PT)?TYPE=(.*)$/m.exec(probed.stdout)?.[1];
-  if (![0, 2].includes(probed.exitCode)) throw refusal(`cannot read ${path}: ${probed.stderr}`);
+  const probed = await runChecked(host, 'blkid', ['--probe', '--output=export', path], {
+    ...options,
+    // Exit code 2: no signature was found (blkid(8)).
+    accepted: [0, 2],
+    explain: ({ stderr }) => refusal(`cannot read ${path}: ${stderr}`),
+  });
+  const signature = /^(?:PT)?TYPE=(.*)$/m.exec(probed)?.[1];
   if (disk.children.length > 0 || signature !== undefined)
     throw refusal(
       `${path} is not empty (${signature ?? 'it has partitions'}): if you no longer need its data, erase it with "wipefs --all ${path}"`,

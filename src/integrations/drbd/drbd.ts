@@ -213,6 +213,6 @@ export class Device {
   }
 
   async #setup(...args: readonly string[]): Promise<void> {
-    await runChecked(this.#host, 'drbdsetup', ...args);
+    await runChecked(this.#host, 'drbdsetup', args);
   }
 }

@@ -202,6 +202,6 @@ export class Image {
   }
 
   #run(program: string, ...args: readonly string[]): Promise<string> {
-    return runChecked(this.#host, program, ...args);
+    return runChecked(this.#host, program, args);
   }
 }

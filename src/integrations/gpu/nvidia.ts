@@ -1,6 +1,9 @@
 // Asks NVIDIA's driver about its cards. Only child processes touch the driver, because it blocks its callers when a card has crashed.
+
+import { isMissing, wasKilled } from '../../host/child-process.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { succeeds } from '../../host/run-checked.ts';
 import { oneLine } from '../../model/service-error.ts';
 import { type Card, measured } from './card.ts';
 import type { Client } from './outsiders.ts';
@@ -60,12 +63,10 @@ async function query(host: Host, ...more: readonly string[]) {
 }
 
 /** Explains why nvidia-smi did not list a card. */
-async function whyUnlisted(
-  host: Host,
-  { exitCode, output }: { exitCode: number; output: string },
-): Promise<string> {
-  if (exitCode === 127) return 'it has no driver: run "clusterctl gpu enable"';
-  if (exitCode < 0) return hangText;
+async function whyUnlisted(host: Host, listing: { exitCode: number; output: string }): Promise<string> {
+  const { exitCode, output } = listing;
+  if (isMissing(listing)) return 'it has no driver: run "clusterctl gpu enable"';
+  if (wasKilled(listing)) return hangText;
   if (/version mismatch/i.test(output)) return `driver/library version mismatch after an update: ${reboot}`;
   if (/Failed to initialize NVML|libnvidia-ml/.test(output) && exitCode !== 9)
     return `nvidia-smi failed (${oneLine(output).slice(0, 80)}): ${reboot}`;
@@ -133,8 +134,7 @@ export async function nvidiaClients(host: Host): Promise<readonly Client[]> {
 
 /** Whether an earlier query still sleeps in the driver. It cannot be killed, and each further one would join it. */
 export const isStuck = async (host: Host) =>
-  (await host.run('pgrep', ['--uid', '0', '--runstates', 'D', '--exact', 'nvidia-smi'], options)).exitCode ===
-  0;
+  await succeeds(host, 'pgrep', ['--uid', '0', '--runstates', 'D', '--exact', 'nvidia-smi'], options);
 
 /** Lists NVIDIA's cards, including those that do not work. @param sinceS Xid errors before this Unix time are ignored */
 export async function nvidiaCards(
@@ -157,7 +157,7 @@ export async function nvidiaCards(
   });
   // A driver can be installed without nvidia-smi. Its device files are then all that is known.
   if (!hasTool && (files.length > 0 || pci.length === 0)) return files.map(file => unnamed(file, ''));
-  const known = all.exitCode < 0 ? new Map<string, Partial<Card>>() : await knownToDriver(host);
+  const known = wasKilled(all) ? new Map<string, Partial<Card>>() : await knownToDriver(host);
   const listed = [...all.cards];
   const buses = new Set([...pci.map(({ bus }) => bus), ...known.keys()]);
   const problem = await whyUnlisted(host, all);

@@ -2,6 +2,7 @@
 
 import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
+import { tryRun } from '../../host/run-checked.ts';
 import { service } from '../../model/k3s.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Definition, Warning } from '../../reconcile/definition.ts';
@@ -31,8 +32,8 @@ export const k3s: Definition = {
 };
 
 async function version(host: Host): Promise<string | undefined> {
-  const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
-  return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
+  const output = await tryRun(host, 'k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
+  return /^k3s version (v\d\S*)/m.exec(output ?? '')?.[1];
 }
 
 /** No setting closes these holes. The k3s of a ClusterOS release does not have them. */
@@ -56,9 +57,9 @@ function cannotCheck(what: string): (error: unknown) => readonly Warning[] {
 
 /** Without this check, a missing default route would go unnoticed until a pod needs a service address. */
 async function routeWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
-  const { exitCode, stdout } = await host.run('ip', ['route', 'show', 'default'], { timeoutMs });
+  const routes = await tryRun(host, 'ip', ['route', 'show', 'default'], { timeoutMs });
   // Lines that do not begin with "default", such as "unreachable default", are routes that reject packets.
-  if (exitCode !== 0 || /^default/m.test(stdout)) return [];
+  if (routes === undefined || /^default/m.test(routes)) return [];
   return [
     [
       'no default route, so service addresses may be unreachable',

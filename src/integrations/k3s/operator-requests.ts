@@ -3,6 +3,7 @@
 
 import { stringify } from 'yaml';
 import type { Host } from '../../host/host.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { kubeconfigOf } from '../../model/kubeconfig.ts';
 import { tenantsIn } from '../../model/namespaces.ts';
 import type { AnswerTo } from '../../model/requests.ts';
@@ -56,8 +57,10 @@ interface File {
 async function filesIn(host: Host, folder: string): Promise<readonly File[]> {
   if ((await host.listFolder(folder)).length === 0) return [];
   const args = [folder, '-maxdepth', '1', '-type', 'f', '-printf', '%f\\t%s\\t%T@\\n'];
-  const { exitCode, stdout, stderr } = await host.run('find', args, { timeoutMs: commandTimeoutMs });
-  if (exitCode !== 0) throw new ServiceError('unexpected', `cannot read ${folder}: ${stderr}`);
+  const stdout = await runChecked(host, 'find', args, {
+    timeoutMs: commandTimeoutMs,
+    explain: ({ stderr }) => new ServiceError('unexpected', `cannot read ${folder}: ${stderr}`),
+  });
   const files = [...stdout.matchAll(/^(.*)\t(.*)\t(.*)$/gm)].map(([, name = '', bytes, at]) => {
     return { name, bytes: Number(bytes), atMs: Math.round(Number(at) * 1000) };
   });
@@ -69,8 +72,10 @@ async function saveSnapshot(host: Host, name: string): Promise<void> {
   if (!/^([a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?)?$/.test(name))
     throw new Error('invalid snapshot name: use lowercase letters, digits and "-"');
   const args = ['etcd-snapshot', 'save', ...(name === '' ? [] : ['--name', name])];
-  const { exitCode, stdout, stderr } = await host.run('k3s', args, { timeoutMs: snapshotTimeoutMs });
-  if (exitCode !== 0) throw errorFrom('k3s etcd-snapshot save', `${stdout}${stderr}`);
+  await runChecked(host, 'k3s', args, {
+    timeoutMs: snapshotTimeoutMs,
+    explain: ({ stdout, stderr }) => errorFrom('k3s etcd-snapshot save', `${stdout}${stderr}`),
+  });
 }
 
 /**

@@ -34,7 +34,7 @@ const identifierFile = '/sys/fs/nfs/net/nfs_client/identifier';
 export async function prepareClient(host: Host, memberId: string): Promise<void> {
   // With an address of the machine itself, no request leaves it while the firewall's rule is missing.
   if (!host.interfaceWith(serviceIp))
-    await runChecked(host, 'ip', 'address', 'replace', `${serviceIp}/32`, 'dev', 'lo', 'scope', 'host');
+    await runChecked(host, 'ip', ['address', 'replace', `${serviceIp}/32`, 'dev', 'lo', 'scope', 'host']);
   if ((await textOf(host, identifierFile)) === undefined) await runUnconfined(host, ['modprobe', 'nfsv4']);
   // Two machines with the same host name would cancel each other's locks.
   if (['', '(null)'].includes((await textOf(host, identifierFile))?.trim() ?? ''))
@@ -44,16 +44,18 @@ export async function prepareClient(host: Host, memberId: string): Promise<void>
 /** @throws ServiceError */
 export async function removeServiceIp(host: Host): Promise<void> {
   if (host.interfaceWith(serviceIp))
-    await runChecked(host, 'ip', 'address', 'delete', `${serviceIp}/32`, 'dev', 'lo');
+    await runChecked(host, 'ip', ['address', 'delete', `${serviceIp}/32`, 'dev', 'lo']);
 }
 
 /** A connection keeps the translation with which it began. Ends those that do not go from `ownIp` to `serverIp`. @throws ServiceError */
 export async function followServer(host: Host, ownIp: string, serverIp: string): Promise<void> {
   if (!host.interfaceWith(serviceIp)) return;
   const filter = ['--proto=tcp', `--orig-dst=${serviceIp}`, `--dport=${nfsPort}`];
-  const connections = (await runChecked(host, 'conntrack', '--dump', ...filter)).split('\n').filter(Boolean);
+  const connections = (await runChecked(host, 'conntrack', ['--dump', ...filter]))
+    .split('\n')
+    .filter(Boolean);
   if (connections.every(line => line.includes(` src=${serverIp} dst=${ownIp} `))) return;
-  await runChecked(host, 'conntrack', '--delete', ...filter);
+  await runChecked(host, 'conntrack', ['--delete', ...filter]);
   // This only spares TCP's wait for its next retransmission, and not every kernel can do it.
   await host.run('ss', ['--tcp', '--kill', 'dst', `${serviceIp}:${nfsPort}`], {
     timeoutMs: commandTimeoutMs,

@@ -185,10 +185,10 @@ export const muting = `${unmuting}; ${muteTable} { ${muteChain}; }`;
 
 /** Ends each connection on which the server tries to answer. Clients then repeat their requests, and get no errors. @throws ServiceError */
 export async function muteServer(host: Host): Promise<void> {
-  await runChecked(host, 'nft', muting);
+  await runChecked(host, 'nft', [muting]);
 }
 
 /** @throws ServiceError */
 export async function unmuteServer(host: Host): Promise<void> {
-  await runChecked(host, 'nft', unmuting);
+  await runChecked(host, 'nft', [unmuting]);
 }

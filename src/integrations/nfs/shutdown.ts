@@ -1,6 +1,7 @@
 // Keeps a shutdown from waiting for shared folders that are away. The agent has stopped by then, so systemd runs release.sh.
-import { confMark, keepFiles, textOrEmpty } from '../../host/file-text.ts';
+import { confMark, keepFiles } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { deviceNumberAt } from '../../host/mounts.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { keepUnits } from '../../host/systemd.ts';
 import { nfsPort, probeFolder, sharedFolder } from '../../model/home.ts';
@@ -22,10 +23,7 @@ export async function releaseAtShutdown(
   minors: readonly number[],
   isAttended: boolean,
 ): Promise<void> {
-  const [, device = 'none'] =
-    new RegExp(`^\\d+ \\d+ (\\d+:\\d+) \\S+ ${sharedFolder} `, 'm').exec(
-      await textOrEmpty(host, '/proc/self/mountinfo'),
-    ) ?? [];
+  const device = (await deviceNumberAt(host, sharedFolder)) ?? 'none';
   const variables = {
     folder: sharedFolder,
     probe: `${probeFolder}/${member}`,

@@ -1,6 +1,7 @@
 // Refuses new connections to a port for a moment.
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { succeeds } from '../../host/run-checked.ts';
 
 const table = 'inet clusteros_refusal';
 
@@ -14,15 +15,16 @@ export async function whileRefusing<T>(
   limitS: number,
   work: (refuses: boolean) => Promise<T>,
 ): Promise<T> {
-  const nft = (input: string) => host.run('nft', ['--file', '-'], { timeoutMs: commandTimeoutMs, input });
+  const nft = (input: string) =>
+    succeeds(host, 'nft', ['--file', '-'], { timeoutMs: commandTimeoutMs, input });
   const removal = `table ${table}\ndelete table ${table}\n`;
-  const { exitCode } = await nft(`${removal}table ${table} {
+  const refuses = await nft(`${removal}table ${table} {
   set ports { type inet_service; flags timeout; elements = { ${port} timeout ${limitS}s }; }
   chain input { type filter hook input priority filter; tcp dport @ports tcp flags & (syn | ack) == syn reject with tcp reset; }
 }\n`);
   try {
-    return await work(exitCode === 0);
+    return await work(refuses);
   } finally {
-    if (exitCode === 0) await nft(removal);
+    if (refuses) await nft(removal);
   }
 }

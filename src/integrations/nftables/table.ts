@@ -1,7 +1,10 @@
 // Installs the nftables table, notices when it is changed or deleted, and has systemd load it again at boot.
+
+import { isMissing } from '../../host/child-process.ts';
 import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { runChecked, succeeds } from '../../host/run-checked.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { table } from './ruleset.ts';
@@ -38,7 +41,7 @@ const nft = (host: Host, args: readonly string[], input = '') =>
 
 /** Whether the kernel has the rules for the replicated storage. */
 export const guardsStorage = async (host: Host): Promise<boolean> =>
-  (await nft(host, ['list', 'chain', table, storageInputChain])).exitCode === 0;
+  await succeeds(host, 'nft', ['list', 'chain', table, storageInputChain], { timeoutMs: commandTimeoutMs });
 
 export class Table {
   /** The script that was last loaded, and the table as the kernel listed it afterwards. */
@@ -50,18 +53,18 @@ export class Table {
     const list = () => nft(host, ['list', 'table', table]);
     if (script === this.#loaded.script && (await list()).stdout === this.#loaded.listing) return;
     const loading = await nft(host, ['--file', '-'], script);
-    const { exitCode, stdout, stderr } = loading.exitCode === 0 ? await list() : loading;
-    if (exitCode === 0) {
+    const outcome = loading.exitCode === 0 ? await list() : loading;
+    const { stdout, stderr } = outcome;
+    if (outcome.exitCode === 0) {
       this.#loaded = { script, listing: stdout };
       return;
     }
-    const [why, fix] =
-      exitCode === 127
-        ? ['nft is not installed', 'run "apt-get install nftables"']
-        : [
-            `nft failed (${stderr.split('\n')[0]?.replace(/^.*Error: /, '')})`,
-            'run the agent as root, on a kernel with nf_tables',
-          ];
+    const [why, fix] = isMissing(outcome)
+      ? ['nft is not installed', 'run "apt-get install nftables"']
+      : [
+          `nft failed (${stderr.split('\n')[0]?.replace(/^.*Error: /, '')})`,
+          'run the agent as root, on a kernel with nf_tables',
+        ];
     throw new ServiceError('firewall-off', `the cluster's ports are open to the LAN because ${why}: ${fix}`);
   }
 
@@ -86,7 +89,11 @@ export async function removeTable(host: Host): Promise<void> {
   }
   await host.removeFile(rulesFile);
   // Declaring the table first makes the deletion succeed even if the table does not exist.
-  const { exitCode, stderr } = await nft(host, ['--file', '-'], `table ${table}\ndelete table ${table}\n`);
-  if (exitCode !== 0 && exitCode !== 127)
-    throw new ServiceError('unexpected', `cannot delete the nftables table "${table}": ${stderr}`);
+  await runChecked(host, 'nft', ['--file', '-'], {
+    timeoutMs: commandTimeoutMs,
+    input: `table ${table}\ndelete table ${table}\n`,
+    isHarmless: isMissing,
+    explain: ({ stderr }) =>
+      new ServiceError('unexpected', `cannot delete the nftables table "${table}": ${stderr}`),
+  });
 }

@@ -4,6 +4,7 @@ import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
+import { tryRun } from '../../host/run-checked.ts';
 import type { Capability, Facts } from '../../model/facts.ts';
 
 /** A role needs its daemon and munge. Accounting needs slurmdbd and MariaDB. */
@@ -32,9 +33,9 @@ async function canConfine(host: Host): Promise<boolean> {
 /** The installed SLURM version, such as `22.05.8`. */
 export async function slurmVersion(host: Host): Promise<string | undefined> {
   for (const program of ['slurmd', 'slurmctld', 'scontrol']) {
-    const { exitCode, stdout } = await host.run(program, ['-V'], { timeoutMs: versionQueryTimeoutMs });
-    const version = /^slurm\S* (\d+\.\S*)/m.exec(stdout)?.[1];
-    if (exitCode === 0 && version !== undefined) return version;
+    const output = await tryRun(host, program, ['-V'], { timeoutMs: versionQueryTimeoutMs });
+    const version = /^slurm\S* (\d+\.\S*)/m.exec(output ?? '')?.[1];
+    if (version !== undefined) return version;
   }
   return undefined;
 }

@@ -3,7 +3,8 @@ import { randomUUID } from 'node:crypto';
 import type { Host } from '../../host/host.ts';
 import { outputBytesMax } from '../../host/limits.ts';
 import { numbersIn } from '../../host/processors.ts';
-import { errorFrom } from './errors.ts';
+import { runChecked } from '../../host/run-checked.ts';
+import { failureOf } from './errors.ts';
 import { slurmQueryTimeoutMs } from './limits.ts';
 
 /**
@@ -18,9 +19,12 @@ export async function outputOf(
   timeoutMs: number = slurmQueryTimeoutMs,
   ignored?: RegExp,
 ): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run(program, args, { timeoutMs });
-  if (exitCode !== 0 && !ignored?.test(`${stderr}${stdout}`)) throw errorFrom(what, `${stderr}${stdout}`);
-  return stdout;
+  return await runChecked(host, program, args, {
+    timeoutMs,
+    isHarmless: ({ stdout, stderr }) => ignored?.test(`${stderr}${stdout}`) === true,
+    explain: outcome =>
+      failureOf(what, program, { ...outcome, stderr: `${outcome.stderr}${outcome.stdout}` }),
+  });
 }
 
 /** Runs scontrol, SLURM's administration command. @throws ServiceError when slurmctld refuses the request or does not respond */
@@ -56,8 +60,10 @@ export async function jobRecords(
     SLURM_BITSTR_LEN: '0',
   };
   const options = { timeoutMs: slurmQueryTimeoutMs, env, outputMax };
-  const { exitCode, stdout, stderr } = await host.run('squeue', ['--noheader', '--all', ...args], options);
-  if (exitCode !== 0) throw errorFrom('listing the jobs', stderr);
+  const stdout = await runChecked(host, 'squeue', ['--noheader', '--all', ...args], {
+    ...options,
+    explain: outcome => failureOf('listing the jobs', 'squeue', outcome),
+  });
   return { records: recordsFrom(stdout, mark), isTruncated: stdout.length >= outputMax };
 }
 

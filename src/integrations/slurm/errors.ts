@@ -1,5 +1,7 @@
 // Maps error messages from SLURM and munge to a reason code and a suggested fix. Most patterns are for SLURM 22.05 and munge 0.5.15.
 // Unknown errors are treated as temporary.
+
+import type { Outcome } from '../../host/host.ts';
 import { oneLine, ServiceError } from '../../model/service-error.ts';
 import { leaseEndText } from './names.ts';
 
@@ -16,6 +18,13 @@ const permanent = new Set([
   'wrong-cluster-name',
   'wrong-host',
 ]);
+
+const controllerUnreachable = {
+  code: 'controller-unreachable',
+  pattern:
+    /Unable to contact slurm controller|failed to fetch remote configs|Connection refused|Unable to establish/i,
+  fix: 'slurmctld is not responding; run "clusterctl operations", and check /var/log/slurm/slurmctld.log on the controller',
+};
 
 const reasons: readonly { readonly code: string; readonly pattern: RegExp; readonly fix: string }[] = [
   {
@@ -59,19 +68,31 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
     pattern: /Incompatible versions of client and server|invalid protocol version/i,
     fix: 'this node and the controller are running incompatible SLURM versions; compare them with "clusterctl members -o json"',
   },
-  {
-    code: 'controller-unreachable',
-    // SLURM's commands keep retrying an unreachable slurmctld, so a timeout also means that slurmctld is not responding.
-    pattern:
-      /Unable to contact slurm controller|failed to fetch remote configs|Connection refused|Unable to establish|(scontrol|squeue) did not finish/i,
-    fix: 'slurmctld is not responding; run "clusterctl operations", and check /var/log/slurm/slurmctld.log on the controller',
-  },
+  controllerUnreachable,
 ];
 
+/** Like {@link errorFrom}, for a program that may have timed out. */
+export function failureOf(what: string, program: string, { stderr, hasTimedOut }: Outcome): ServiceError {
+  // SLURM's commands keep retrying an unreachable slurmctld, so a timeout also means that slurmctld is not responding.
+  const asksController = program === 'scontrol' || program === 'squeue';
+  return hasTimedOut && asksController
+    ? errorFrom(what, stderr, controllerUnreachable)
+    : errorFrom(what, stderr);
+}
+
+interface Cause {
+  readonly code: string;
+  readonly fix?: string;
+}
+
 /** Converts a program's error message, `output`, to a ServiceError. `what` describes the action that failed. */
-export function errorFrom(what: string, output: string): ServiceError {
+export function errorFrom(
+  what: string,
+  output: string,
+  fallback: Cause = { code: 'unexpected' },
+): ServiceError {
   const message = oneLine(output) || 'no error message';
-  const { code, fix } = reasons.find(({ pattern }) => pattern.test(output)) ?? { code: 'unexpected' };
+  const { code, fix } = reasons.find(({ pattern }) => pattern.test(output)) ?? fallback;
   const detail = fix === undefined ? message : `${fix} (${message})`;
   // By the time SLURM's commands report that slurmctld is unreachable, they have already retried for several seconds. A rejected key can be
   // corrected only by a new pass, with the current key.

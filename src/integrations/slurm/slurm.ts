@@ -3,7 +3,6 @@
 import { dirname } from 'node:path';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { commandTimeoutMs } from '../../host/limits.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import { agentUnit, isRestarting } from '../../host/systemd.ts';
 
@@ -12,6 +11,7 @@ import type { ServiceReport } from '../../model/report.ts';
 import { withConditions } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
+import { someOf } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Integration, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -67,6 +67,7 @@ import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
 import { outOfMemoryGroup } from './worker/job-cgroups.ts';
 import { LostEndings } from './worker/lost-endings.ts';
 import { requeueAfterLostLocks } from './worker/lost-locks.ts';
+import { hasNoJobSteps } from './worker/reboot.ts';
 import { registeredNode } from './worker/registration.ts';
 import { StuckSteps } from './worker/stuck-steps.ts';
 import { runTrial, Trial } from './worker/trial.ts';
@@ -473,18 +474,14 @@ async function cannotHaveJobs(
   const isOverruled = rebootsIn(view).some(each => each.node === view.self.id && each.spec.force);
   const isBroken = state === 'failing' && (step === 'munge' || isOverruled);
   if (!isBroken && (await pidOf(host, slurmd)) !== undefined) return false;
-  const steps = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], {
-    timeoutMs: commandTimeoutMs,
-  });
-  return steps.exitCode === 1;
+  return await hasNoJobSteps(host);
 }
 
 /** Describes the jobs still running on a draining worker. */
 async function jobsLeft(host: Host, { self }: ClusterView): Promise<Partial<ServiceReport>> {
   const jobs = await jobsOn(host, self.name);
   if (jobs.length === 0) return { state: 'drained' };
-  const shown = jobs.slice(0, jobsShownMax).map(({ id, user }) => `${id} (${user})`);
-  const more = jobs.length > shown.length ? ` and ${jobs.length - shown.length} more` : '';
-  const list = `${shown.join(', ')}${more}`;
+  const names = jobs.map(({ id, user }) => `${id} (${user})`);
+  const list = someOf(names, { shownMax: jobsShownMax });
   return { detail: jobs.length === 1 ? `job ${list} is still running` : `jobs ${list} are still running` };
 }

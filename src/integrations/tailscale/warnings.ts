@@ -1,4 +1,6 @@
 // Lists current and upcoming tailnet problems on this node, each with its fix. Has no side effects.
+
+import { someOf } from '../../model/text.ts';
 import type { EnrolmentVerdict } from './enrolment.ts';
 import { peersNamedMax } from './limits.ts';
 import { type Device, nameOf, type Prefs, type Status } from './schemas.ts';
@@ -72,9 +74,8 @@ export const isRelayed = ({ Active, Relay, CurAddr, PeerRelay }: Device): boolea
   Active && Relay !== '' && CurAddr === '' && PeerRelay === '';
 
 export function relayProblem(names: readonly string[]): TailnetProblem {
-  const more = names.length > peersNamedMax ? ` and ${names.length - peersNamedMax} more` : '';
   return {
-    why: `it reaches ${names.slice(0, peersNamedMax).join(', ')}${more} only through a relay, which is slow`,
+    why: `it reaches ${someOf(names, { shownMax: peersNamedMax })} only through a relay, which is slow`,
     fix: 'open UDP port 41641, and run "tailscale netcheck"',
   };
 }

@@ -2,6 +2,7 @@
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { isActive, runUnconfined } from '../../host/systemd.ts';
 
 /** `clusterctl init` and `join` create this file with the owner's consent. */
@@ -51,10 +52,10 @@ export async function keepUfw(host: Host, rules: readonly string[]): Promise<voi
   if ((await textOf(host, consentFile)) === undefined || !(await host.which('ufw'))) return;
   const state = async () => `${rules} ${await textOrEmpty(host, '/etc/ufw/user.rules')}`;
   if (matched.get(host) === (await state())) return;
-  const { exitCode, stdout, stderr } = await host.run('ufw', ['show', 'added'], {
+  const stdout = await runChecked(host, 'ufw', ['show', 'added'], {
     timeoutMs: commandTimeoutMs,
+    explain: ({ stderr }) => new Error(`"ufw show added" failed: ${stderr}`),
   });
-  if (exitCode !== 0) throw new Error(`"ufw show added" failed: ${stderr}`);
   const present = [...stdout.matchAll(/^ufw (.*?)(?: comment '(.*)')?$/gm)];
   for (const [, rule = '', its] of present)
     if (its === comment && !rules.includes(rule))

@@ -17,6 +17,7 @@ import { isOlder, offersOf } from '../../integrations/apt/records.ts';
 import { deleteDownloads, removeOldKernels } from '../../integrations/apt/tidy.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import type { Upgrade } from '../../model/state/upgrade.ts';
+import { someOf } from '../../model/text.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { brokenRule, changesFor, suits } from './plan.ts';
 import { kernelsOf, platformOf } from './survey.ts';
@@ -74,9 +75,8 @@ export async function dueOn(host: Host, name: string, upgrade: Upgrade): Promise
   const absent = await notDownloaded(host, known);
   const targets = known.filter(each => !absent.includes(nameIn(each).replace(/:.*/, '')));
   const left = wanted.filter(each => !targets.includes(each)).map(nameIn);
-  const more = left.length > 3 ? ` and ${left.length - 3} more` : '';
-  const note =
-    left.length === 0 ? '' : `cannot download ${left.slice(0, 3).join(', ')}${more}: check the apt sources`;
+
+  const note = left.length === 0 ? '' : `cannot download ${someOf(left)}: check the apt sources`;
   if (left.some(each => partOf(each) === 'ClusterOS'))
     throw new Error(`${note}, and that "make serve" runs if the cluster comes from it`);
   return { targets, changes: await planOf(host, targets), note };

@@ -18,11 +18,11 @@ import { partOf } from '../../integrations/apt/guarded.ts';
 import { deleteDownloads, removeOldKernels } from '../../integrations/apt/tidy.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { folders as k3sFolders } from '../../integrations/k3s/names.ts';
-import { counted } from '../../model/counted.ts';
 import { isHere } from '../../model/drains.ts';
 import type { Condition, ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
+import { countText } from '../../model/text.ts';
 import { service, upgradeLog, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -161,7 +161,7 @@ export class MemberSteps implements RoleGroup {
         ...(reboots ? (['reboots'] as const) : []),
         ...(isCurrent ? (['current'] as const) : []),
       ],
-      isCurrent ? note : `downloaded ${counted(changes.length, 'package')}`,
+      isCurrent ? note : `downloaded ${countText(changes.length, 'package')}`,
     ];
   }
 

@@ -3,10 +3,9 @@ import type { JobRow__Output } from '../../api/gen/clusteros/v1/JobRow.ts';
 import type { ListJobsResponse__Output } from '../../api/gen/clusteros/v1/ListJobsResponse.ts';
 import { stateText, tasksText } from '../../api/job-text.ts';
 import type { Overview } from '../../api/overview.ts';
-import { spanText } from '../../api/text.ts';
+import { countText, spanText } from '../../model/text.ts';
 import { linkTo, type Me, useAnswer } from '../data.ts';
 import { Ago, Choice, type Column, Problem, State, Table } from '../parts.tsx';
-import { plural } from '../texts.ts';
 
 const states = ['', 'running', 'waiting', 'failed', 'cancelled', 'completed'];
 /** As in the agent's replies. */
@@ -102,7 +101,7 @@ export function Jobs({
       )}
       {reply && (
         <p class="bar quiet">
-          <span>{plural(reply.total, 'job')} of the last week. An array counts as one.</span>
+          <span>{countText(reply.total, 'job')} of the last week. An array counts as one.</span>
           {offset > 0 && (
             <a href={link({ offset: String(Math.max(0, offset - pageRows) || '') })}>Previous</a>
           )}

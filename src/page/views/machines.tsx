@@ -2,9 +2,10 @@
 import type { GetMemberResponse__Output } from '../../api/gen/clusteros/v1/GetMemberResponse.ts';
 import { mibText } from '../../api/job-text.ts';
 import type { Overview, OverviewMember } from '../../api/overview.ts';
+import { countText } from '../../model/text.ts';
 import { type Me, useAnswer } from '../data.ts';
 import { Action, type Column, Problem, Share, State, Table } from '../parts.tsx';
-import { ago, plural } from '../texts.ts';
+import { ago } from '../texts.ts';
 
 type Card = OverviewMember['cards'][number] & { readonly name: string };
 type Pair = GetMemberResponse__Output['links'][number];
@@ -96,7 +97,7 @@ function Cards({ members }: { readonly members: readonly OverviewMember[] }) {
   if (cards.length === 0) return null;
   return (
     <>
-      <h2>{plural(cards.length, 'GPU')}</h2>
+      <h2>{countText(cards.length, 'GPU')}</h2>
       <Table
         label="List of GPUs"
         columns={cardColumns}
@@ -111,7 +112,7 @@ export function Machines({ overview: { members } }: { readonly overview: Overvie
   const isFine = (member: OverviewMember) => Number(stateOf(member)[0] === 'alive');
   return (
     <>
-      <h2>{plural(members.length, 'machine')}</h2>
+      <h2>{countText(members.length, 'machine')}</h2>
       <Table
         label="List of machines"
         columns={columns}

@@ -3,10 +3,11 @@ import type { ComponentChildren } from 'preact';
 import type { Load__Output } from '../../api/gen/clusteros/v1/Load.ts';
 import { mibText } from '../../api/job-text.ts';
 import type { Overview, OverviewMember } from '../../api/overview.ts';
+import { countText } from '../../model/text.ts';
 import { Chart } from '../chart.tsx';
 import { linkTo, useAnswer } from '../data.ts';
 import { Choice, Problem, State } from '../parts.tsx';
-import { plural, sum, toneOf } from '../texts.ts';
+import { sum, toneOf } from '../texts.ts';
 
 export const verdicts = {
   '': 'Unknown',
@@ -72,7 +73,7 @@ function Free({ members, jobsRunning, jobsWaiting }: Overview) {
         figure={jobsWaiting.toLocaleString()}
         rest="waiting"
       >
-        {plural(jobsRunning, 'job')} running
+        {countText(jobsRunning, 'job')} running
       </Tile>
     </section>
   );
@@ -129,7 +130,7 @@ export function Summary({
         <p>
           {fix === '' ? summary : `${summary}. ${fix}`}{' '}
           <a href="#/machines">
-            {sum(members, ({ isUp }) => Number(isUp))} of {plural(members.length, 'machine')} online
+            {sum(members, ({ isUp }) => Number(isUp))} of {countText(members.length, 'machine')} online
           </a>
         </p>
         {others.map(each => (

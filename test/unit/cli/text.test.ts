@@ -4,8 +4,8 @@ import test from 'node:test';
 import type { LinkState } from '../../../src/api/gen/clusteros/v1/LinkState.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { expandNodes } from '../../../src/api/overview.ts';
-import { ageText, durationMsFrom, spanText } from '../../../src/api/text.ts';
 import { conclusionOf } from '../../../src/cli/commands/member-show.ts';
+import { ageText, durationMsFrom, spanText } from '../../../src/model/text.ts';
 
 test('a duration is a number and a unit', () => {
   const typed = ['500ms', '10s', '1.5m', '1h', '2d'].map(durationMsFrom);

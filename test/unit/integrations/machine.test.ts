@@ -111,7 +111,12 @@ for (const [title, [given, expected]] of Object.entries(cases))
 test('without usable output from nvidia-smi, NVIDIA cards are reported with their PCI IDs', async () => {
   for (const output of [
     { exitCode: 127 },
-    { exitCode: -1, stdout: 'NVIDIA A', stderr: 'nvidia-smi did not finish within 5000 ms' },
+    {
+      exitCode: -1,
+      stdout: 'NVIDIA A',
+      stderr: 'nvidia-smi did not finish within 5000 ms',
+      hasTimedOut: true as const,
+    },
     {
       exitCode: 9,
       stdout: "NVIDIA-SMI has failed because it couldn't communicate with the NVIDIA driver.\n",

@@ -173,7 +173,11 @@ test('without a controller, a worker starts munged and waits, and does not repor
 
 test('a controller that does not answer is reported as unreachable, and queried at most twice in each pass', async () => {
   const { host, pass, worker } = await readyMachine();
-  host.programs.set('scontrol', () => ({ exitCode: -1, stderr: 'scontrol did not finish within 5000 ms' }));
+  host.programs.set('scontrol', () => ({
+    exitCode: -1,
+    stderr: 'scontrol did not finish within 5000 ms',
+    hasTimedOut: true,
+  }));
   await pass();
   assert.deepEqual([worker().state, worker().reason], ['failing', 'controller-unreachable']);
   const asked = host.commands.filter(command => command.endsWith('show node atlas'));

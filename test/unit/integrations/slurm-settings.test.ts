@@ -263,7 +263,11 @@ test('new settings are not treated as rejected if their check times out', async 
   const { programs } = a.host;
   const check = programs.get('env');
   assert.ok(check);
-  programs.set('env', () => ({ exitCode: -1, stderr: '/usr/bin/env did not finish within 5000 ms' }));
+  programs.set('env', () => ({
+    exitCode: -1,
+    stderr: '/usr/bin/env did not finish within 5000 ms',
+    hasTimedOut: true,
+  }));
   bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
   await bench.pass(a);
   assert.match(reportOf(a, 'controller').detail, /cannot check the SLURM settings/);
@@ -275,7 +279,7 @@ test('new settings are not treated as rejected if their check times out', async 
 for (const [what, outcome] of [
   [
     'systemd does not answer',
-    { exitCode: -1, stderr: '/usr/bin/systemd-run did not finish within 10000 ms' },
+    { exitCode: -1, stderr: '/usr/bin/systemd-run did not finish within 10000 ms', hasTimedOut: true },
   ],
   ['slurmctld is slow to write its PID file', { exitCode: 0 }],
 ] as const)

@@ -137,7 +137,11 @@ test('a job is resubmitted in the next pass if the lookup of its owner times out
   assert.ok(getent);
   machine.job(5);
   await setAside(machine.host);
-  programs.set('getent', () => ({ exitCode: -1, stderr: '/usr/bin/getent did not finish within 5000 ms' }));
+  programs.set('getent', () => ({
+    exitCode: -1,
+    stderr: '/usr/bin/getent did not finish within 5000 ms',
+    hasTimedOut: true,
+  }));
   await assert.rejects(machine.offer(), /getent did not finish/);
   programs.set('getent', getent);
   await machine.offer();

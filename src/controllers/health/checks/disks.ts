@@ -6,10 +6,10 @@ import { mountedVolume } from '../../../host/scratch.ts';
 import { spaceAt } from '../../../host/space.ts';
 import { Task } from '../../../host/tasks.ts';
 import { folders } from '../../../integrations/slurm/names.ts';
-import { bytesText, counted } from '../../../model/counted.ts';
 import { sharedFolder } from '../../../model/home.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
 import { messageOf } from '../../../model/service-error.ts';
+import { countText, sizeText } from '../../../model/text.ts';
 import type { Clocks } from '../../../model/time.ts';
 import type { HealthCheck } from '../check.ts';
 
@@ -95,7 +95,7 @@ export function spaceCheck(): HealthCheck {
     const top = result?.[lacksInodes ? 'files' : 'bytes'];
     if (top) {
       const user = (await entriesOf(host, 'passwd', [String(top.uid)]))[0]?.[0] ?? `UID ${top.uid}`;
-      count.text = `, and ${user} has ${lacksInodes ? counted(top.files, 'file') : bytesText(top.bytes)} in ${top.folder}`;
+      count.text = `, and ${user} has ${lacksInodes ? countText(top.files, 'file') : sizeText(top.bytes)} in ${top.folder}`;
     }
     return `${disk === systemFolder ? 'the system disk' : disk} is full${count.text}: delete files`;
   }

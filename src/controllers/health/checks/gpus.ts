@@ -8,8 +8,8 @@ import { isOurs } from '../../../integrations/slurm/config/generated-files.ts';
 import { files } from '../../../integrations/slurm/names.ts';
 import { ownNode } from '../../../integrations/slurm/plan/candidates.ts';
 import { gresLines } from '../../../integrations/slurm/worker/gres.ts';
-import { counted } from '../../../model/counted.ts';
 import { ruleFor } from '../../../model/shares.ts';
+import { countText } from '../../../model/text.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { HealthCheck } from '../check.ts';
 import { highWaterMark } from './memory.ts';
@@ -38,7 +38,7 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
       const which = others.length > 0 ? `${others.length + 1} GPUs` : `GPU ${first?.bus || first?.file}`;
       return `${which}: ${problem}`;
     });
-    const gone = `the machine has ${counted(count, 'GPU')} instead of ${most}: check the cards, or accept that with "clusterctl gpu accept ${view.self.name}"`;
+    const gone = `the machine has ${countText(count, 'GPU')} instead of ${most}: check the cards, or accept that with "clusterctl gpu accept ${view.self.name}"`;
     return [...texts, ...(count < most ? [gone] : [])].join('; ');
   },
 });

@@ -1,6 +1,7 @@
 // Checks that jobs on this member can write to the shared home folders.
-import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
+import { isGenerated } from '../../../host/file-text.ts';
 import { homeMountUnit, writeFailure } from '../../../host/home-mount.ts';
+import { mountAt } from '../../../host/mounts.ts';
 import { service } from '../../../model/home.ts';
 import type { HealthCheck } from '../check.ts';
 
@@ -13,9 +14,9 @@ export const homeCheck: HealthCheck = {
       ?.reports.find(each => each.service === service && each.role === 'mount');
     // Without a unit, either the home folders are local, or the member cannot mount them at all.
     if (!(await isGenerated(host, homeMountUnit)) && mount?.state !== 'failing') return '';
-    const [, mode] = /^\S+ \/cluster \S+ (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
-    if (mode !== 'rw')
-      return `/cluster is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
+    const mounted = await mountAt(host, '/cluster');
+    if (!mounted?.options.includes('rw'))
+      return `/cluster is ${mounted ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
     const why = await writeFailure(host, self.name);
     return why && `cannot write to /cluster (${why}): run "clusterctl service show home"`;
   },

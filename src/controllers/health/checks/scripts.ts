@@ -1,6 +1,7 @@
 // Runs the lab's own checks: the programs in /etc/clusteros/checks.d. A check fails if its program exits with a code other than 0.
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
+import { tryRun } from '../../../host/run-checked.ts';
 import { failureUnconfined } from '../../../host/systemd.ts';
 import type { HealthCheck } from '../check.ts';
 
@@ -36,8 +37,9 @@ async function runScript(host: Host, folder: string, path: string): Promise<stri
     '-print',
     '-quit',
   ];
-  const found = await host.run('find', unsafe, { timeoutMs: commandTimeoutMs });
-  if (found.exitCode !== 0 || found.stdout !== '')
+  const found = await tryRun(host, 'find', unsafe, { timeoutMs: commandTimeoutMs });
+  const isSafe = found?.length === 0;
+  if (!isSafe)
     return `${path} was not run: it and its folder must belong to root, and must not be links or be writable by others`;
   // The agent's sandbox would hide the kernel's log and forbid tools such as smartctl.
   const output = await failureUnconfined(host, [path], timeoutS);

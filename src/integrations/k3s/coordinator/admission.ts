@@ -1,6 +1,7 @@
 // Admits a member to Kubernetes once any previous node with the same name has been fully removed.
 
 import type { Host } from '../../../host/host.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
@@ -109,9 +110,11 @@ export class Admissions {
     if (made?.assignment === assignment && view.nowMs - made.atMs < joinTokenReuseMs) return made.token;
     const life = `${joinTokenLifeMs / 60_000}m`;
     const args = ['token', 'create', '--ttl', life, '--description', `clusteros: ${name}`];
-    const { exitCode, stdout, stderr } = await host.run('k3s', args, { timeoutMs: k3sCommandTimeoutMs });
+    const stdout = await runChecked(host, 'k3s', args, {
+      timeoutMs: k3sCommandTimeoutMs,
+      explain: ({ stderr }) => wait(`cannot create a join token yet: ${stderr.trim().split('\n').at(-1)}`),
+    });
     const token = stdout.trim();
-    if (exitCode !== 0) throw wait(`cannot create a join token yet: ${stderr.trim().split('\n').at(-1)}`);
     this.#tokens.set(id, { token, atMs: view.nowMs, assignment });
     return token;
   }

@@ -5,6 +5,7 @@ import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
 import { hasCondition } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
+import { someOf } from '../../../model/text.ts';
 import { ageMsOf, type Clocks } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
@@ -136,8 +137,7 @@ export function holdUpOf(
     })
     .sort();
   if (held.length === 0) return left.length === 0 ? '' : `pods being evicted: ${left.length}`;
-  const more = held.length > heldPodsShownMax ? ` and ${held.length - heldPodsShownMax} more` : '';
-  const named = `${held.slice(0, heldPodsShownMax).join(', ')}${more}`;
+  const named = someOf(held, { shownMax: heldPodsShownMax });
   if (forceAtMs > 0) return oneLine(`will be deleted at the drain deadline: ${named}`);
   // The fix comes first, because long lines are truncated.
   const drain = `"clusterctl member drain ${member} --deadline 10m --requeue" (also ends SLURM jobs)`;

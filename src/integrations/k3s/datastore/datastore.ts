@@ -2,6 +2,7 @@
 // renamed and kept in the same folder.
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { copyTimeoutMs, resetTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
@@ -56,11 +57,13 @@ async function copyOnce(host: Host, from: string, to: string): Promise<void> {
     ['cp', '--archive', '--reflink=auto', '--', from, unfinished],
     ['sync', '--file-system', unfinished],
   ] as const) {
-    const { exitCode, stderr } = await host.run(program, args, { timeoutMs: copyTimeoutMs });
-    if (exitCode !== 0)
-      throw new ServiceError('backup-failed', `cannot copy the datastore to ${to}: ${stderr}`, {
-        hasWaited: true,
-      });
+    await runChecked(host, program, args, {
+      timeoutMs: copyTimeoutMs,
+      explain: ({ stderr }) =>
+        new ServiceError('backup-failed', `cannot copy the datastore to ${to}: ${stderr}`, {
+          hasWaited: true,
+        }),
+    });
   }
   await host.rename(unfinished, to);
 }

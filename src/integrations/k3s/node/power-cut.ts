@@ -4,6 +4,7 @@
 
 import { confMark, textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { succeeds } from '../../../host/run-checked.ts';
 import { oneLine, ServiceError } from '../../../model/service-error.ts';
 import type { Warning } from '../../../reconcile/definition.ts';
 import { copyTimeoutMs } from '../limits.ts';
@@ -47,7 +48,7 @@ export async function removeDamagedPrograms(host: Host, dataFolder: string): Pro
   }
   const folder = (await host.run('readlink', [current], options)).stdout.trim();
   const isUnpacked = /\/data\/[0-9a-f]{64}$/.test(folder);
-  if (isUnpacked && (await host.run('rm', ['-rf', '--', folder], options)).exitCode === 0) return;
+  if (isUnpacked && (await succeeds(host, 'rm', ['-rf', '--', folder], options))) return;
   const detail = `the k3s programs are damaged: delete the folder that ${current} points to`;
   throw new ServiceError('unexpected', detail, { hasWaited: true });
 }

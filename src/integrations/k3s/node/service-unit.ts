@@ -6,6 +6,7 @@ import { textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host, Outcome } from '../../../host/host.ts';
 import { outputBytesMax, systemdReloadTimeoutMs } from '../../../host/limits.ts';
 import { evictUsers } from '../../../host/port-holders.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { runInUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
@@ -181,7 +182,7 @@ export async function runFreely(
   const { text: stdout } = await host.readEnd(logFile, outputBytesMax);
   await host.removeFile(logFile);
   // If the program has run, its own output explains a failure better than systemd's message does.
-  return stdout === '' ? outcome : { exitCode: outcome.exitCode, stdout, stderr: '' };
+  return stdout === '' ? outcome : { ...outcome, stdout, stderr: '' };
 }
 
 /** Removes the unit and the drop-in that ClusterOS has written. */
@@ -209,7 +210,9 @@ async function commanded(
   args: readonly string[],
   timeoutMs = commandTimeoutMs,
 ): Promise<void> {
-  const { exitCode, stderr, stdout } = await host.run(program, args, { timeoutMs });
-  if (exitCode === 0) return;
-  throw new ServiceError('unexpected', `${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`);
+  await runChecked(host, program, args, {
+    timeoutMs,
+    explain: ({ stderr, stdout }) =>
+      new ServiceError('unexpected', `${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`),
+  });
 }

@@ -2,11 +2,11 @@
 import { keepFiles } from '../../../host/file-text.ts';
 import { localEntries } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
+import { describeMount } from '../../../host/mounts.ts';
 import { runChecked } from '../../../host/run-checked.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { runUnconfined } from '../../../host/systemd.ts';
 import { podIds } from '../../../model/subordinate-ids.ts';
-import { commandTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
 
 const getsubids = withVariables(readScript(new URL('./getsubids.sh', import.meta.url)), { ...podIds });
@@ -22,10 +22,10 @@ const accountOn = async (host: Host) =>
 async function volumesMount(
   host: Host,
 ): Promise<{ readonly options: readonly string[]; readonly root: string }> {
-  const args = ['--noheadings', '--raw', '--output=VFS-OPTIONS,FSROOT', '--target', folders.localVolumes];
-  const { stdout } = await host.run('findmnt', args, { timeoutMs: commandTimeoutMs });
-  // A mount that covers another comes last.
-  const [options = '', root = ''] = stdout.trim().split('\n').at(-1)?.split(' ') ?? [];
+  const [options = '', root = ''] = await describeMount(host, folders.localVolumes, [
+    'VFS-OPTIONS',
+    'FSROOT',
+  ]);
   return { options: options.split(','), root };
 }
 
@@ -34,7 +34,7 @@ export async function prepareUserNamespaces(host: Host): Promise<void> {
   await keepFiles(host, { [`${folders.ownPrograms}/getsubids`]: getsubids }, 0o755);
   const locked = ['--system', '--no-create-home', '--home-dir=/nonexistent', '--shell=/usr/sbin/nologin'];
   if (!(await accountOn(host)))
-    await runChecked(host, 'useradd', ...locked, `--comment=${accountComment}`, account);
+    await runChecked(host, 'useradd', [...locked, `--comment=${accountComment}`, account]);
   // What root in such a pod writes to a volume belongs to the real root. k3s closes this folder only after it has created the first volume.
   await host.ensureFolder(folders.localVolumes, { mode: 0o700 });
   if (!(await volumesMount(host)).options.includes('nosuid'))
@@ -53,5 +53,5 @@ export async function releaseUserNamespaces(host: Host): Promise<void> {
   const isOurMount = (await volumesMount(host)).root.endsWith('/k3s/storage');
   if (isOurMount) await runUnconfined(host, ['umount', '--lazy', folders.localVolumes]);
   const [, , , , comment] = (await accountOn(host)) ?? [];
-  if (comment === accountComment) await runChecked(host, 'userdel', account);
+  if (comment === accountComment) await runChecked(host, 'userdel', [account]);
 }

@@ -2,6 +2,7 @@
 // the datastore. Old datastores are never deleted.
 
 import type { Host } from '../../../host/host.ts';
+import { succeeds } from '../../../host/run-checked.ts';
 import { settingsIn } from '../../../model/k3s.ts';
 import type { OperationOf } from '../../../model/operations.ts';
 import type { ServiceReport } from '../../../model/report.ts';
@@ -121,8 +122,7 @@ async function secretOfSnapshot(
   for (const secret of [secretIn(tokenFrom(view) ?? ''), ...(await formerTokens(host))]) {
     const key = `/bootstrap/${sha256(secret).slice(0, 12)}`;
     const search = ['--quiet', '--text', '--fixed-strings', key, `${folders.snapshots}/${snapshot}`];
-    const { exitCode } = await host.run('grep', search, { timeoutMs: copyTimeoutMs });
-    if (exitCode === 0) return secret;
+    if (await succeeds(host, 'grep', search, { timeoutMs: copyTimeoutMs })) return secret;
   }
   return undefined;
 }

@@ -3,10 +3,11 @@
 import { randomUUID } from 'node:crypto';
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { outputOf } from '../commands.ts';
 import { pidsOf, slurmctld, slurmdbd } from '../daemons/daemons.ts';
-import { errorFrom } from '../errors.ts';
+import { errorFrom, failureOf } from '../errors.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 import { type RecoveredJob, recoveredJobsIn } from '../unsaved-jobs/job-records.ts';
@@ -94,12 +95,11 @@ async function jobsOn(host: Host): Promise<readonly Job[]> {
   const end = `\x1f${randomUUID()}`;
   const env = { SQUEUE_FORMAT2: `${fields.replaceAll(' ', ':\x1f,')}:${end}`, SLURM_TIME_FORMAT: '%s' };
   const options = { env, outputMax, timeoutMs: slurmQueryTimeoutMs };
-  const { exitCode, stdout, stderr } = await host.run(
-    'squeue',
-    ['--noheader', '--all', '--states=all'],
-    options,
-  );
-  if (exitCode !== 0 || stdout.length >= outputMax) throw errorFrom('listing the jobs', stderr);
+  const stdout = await runChecked(host, 'squeue', ['--noheader', '--all', '--states=all'], {
+    ...options,
+    explain: outcome => failureOf('listing the jobs', 'squeue', outcome),
+  });
+  if (stdout.length >= outputMax) throw errorFrom('listing the jobs', 'too many jobs');
   return stdout
     .split(`${end}\n`)
     .slice(0, -1)

@@ -5,6 +5,7 @@ import { textOrEmpty } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { readScript } from '../../../host/scripts.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { outputOf } from '../commands.ts';
@@ -257,10 +258,11 @@ export function ask(
 /** Runs SQL on the accounting data. Resolves with a line for each row. @throws ServiceError, also if there are `outputMax` bytes */
 export async function query(host: Host, what: string, sql: string, outputMax: number): Promise<string> {
   const [program, ...args] = asUser('slurm', [...client, '--skip-column-names', '--execute', sql, schema]);
-  const { exitCode, stdout, stderr } = await host.run(program, args, {
+  const stdout = await runChecked(host, program, args, {
     timeoutMs: commandTimeoutMs,
     outputMax,
+    explain: ({ stderr }) => errorFrom(what, stderr),
   });
-  if (exitCode !== 0 || stdout.length >= outputMax) throw errorFrom(what, stderr || 'too many rows');
+  if (stdout.length >= outputMax) throw errorFrom(what, 'too many rows');
   return stdout;
 }

@@ -3,6 +3,7 @@
 import { CostlyAnswers } from '../../../host/costly-answers.ts';
 import type { Host } from '../../../host/host.ts';
 import { outputBytesMax } from '../../../host/limits.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { readScript } from '../../../host/scripts.ts';
 import type { AnswerTo, RequestOf } from '../../../model/requests.ts';
 import { errorFrom } from '../errors.ts';
@@ -24,8 +25,10 @@ export async function linesOf(
   if (!(await sendsRecords(host)))
     throw new Error('past jobs are not recorded: see "Turn on accounting" in slurm.md');
   const options = { timeoutMs: 70_000, outputMax, env: { SLURM_TIME_FORMAT: '%s', SLURM_BITSTR_LEN: '0' } };
-  const { exitCode, stdout, stderr } = await host.run('bash', ['-c', script, 'bash', ...args], options);
-  if (exitCode !== 0) throw errorFrom('querying the accounting', stderr);
+  const stdout = await runChecked(host, 'bash', ['-c', script, 'bash', ...args], {
+    ...options,
+    explain: ({ stderr }) => errorFrom('querying the accounting', stderr),
+  });
   return stdout.split('\n').filter(Boolean);
 }
 

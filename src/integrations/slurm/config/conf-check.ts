@@ -1,5 +1,7 @@
 // Checks a configuration before a daemon uses it. scontrol checks the syntax, and slurmd checks for conflicting settings. Other errors,
 // such as a missing plugin, appear only when a daemon starts.
+
+import { wasKilled } from '../../../host/child-process.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { oneLine, ServiceError } from '../../../model/service-error.ts';
@@ -31,9 +33,10 @@ export async function faultIn(host: Host, text: string): Promise<string> {
   await host.writeFile(files.checkedConf, text, { mode: 0o600 });
   try {
     const parse = [`SLURM_CONF=${files.checkedConf}`, 'scontrol', 'show', 'hostnames', 'x'];
-    const { exitCode, stdout, stderr } = await host.run('env', parse, { timeoutMs: commandTimeoutMs });
+    const outcome = await host.run('env', parse, { timeoutMs: commandTimeoutMs });
+    const { exitCode, stdout, stderr } = outcome;
     if (exitCode === 0) return await contradictionIn(host);
-    if (exitCode < 0)
+    if (wasKilled(outcome))
       throw new ServiceError('unexpected', `cannot check the SLURM settings: ${stderr}`, { hasWaited: true });
     const output = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
     return oneLine(output.replace(/^Unable to process configuration.*/m, ''));

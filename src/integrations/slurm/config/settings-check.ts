@@ -1,7 +1,6 @@
 // Checks new SLURM settings before they are committed: whether SLURM accepts them, what they change, and which jobs they would terminate.
 
 import type { Host } from '../../../host/host.ts';
-import { counted } from '../../../model/counted.ts';
 import { accountingPackages } from '../../../model/releases.ts';
 import type { Refused } from '../../../model/schema.ts';
 import {
@@ -12,6 +11,7 @@ import {
   settingsFrom,
 } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
+import { countText } from '../../../model/text.ts';
 import type { ClusterView, Decision } from '../../../model/view.ts';
 import type { SettingsValidator } from '../../../reconcile/controller.ts';
 import { squeue } from '../commands.ts';
@@ -133,6 +133,6 @@ async function endedJobs(
     const what = after.partitions.some(each => each.name === name)
       ? 'whose set of machines will change'
       : 'which is being removed';
-    return count === 0 ? [] : [`terminate ${counted(count, 'job')} in partition ${name}, ${what}`];
+    return count === 0 ? [] : [`terminate ${countText(count, 'job')} in partition ${name}, ${what}`];
   });
 }

@@ -1,5 +1,6 @@
 // Saves the queue and the accounting database before an upgrade. Once a newer SLURM has converted them, only such a copy leads back.
 import type { Host } from '../../../host/host.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { retryWithBackoff } from '../../../reconcile/reconciler.ts';
 import { dumpContent, hasLoaded } from '../accounting/database.ts';
 import { databaseCopyTimeoutMs } from '../limits.ts';
@@ -18,13 +19,12 @@ export async function saveState(host: Host, takenFile: string): Promise<string> 
     );
   const archive = `${folder}/slurm-before-upgrade.tar.gz`;
   await host.ensureFolder(folder, { mode: 0o700 });
-  const { exitCode, stderr } = await host.run(
-    'tar',
-    ['-czf', `${archive}.new`, '-C', folders.stateParent, 'slurmctld'],
-    { timeoutMs: databaseCopyTimeoutMs },
-  );
-  // Exit code 1 means that slurmctld has changed the folder meanwhile. It replaces files whole, so each of them is complete.
-  if (exitCode !== 0 && exitCode !== 1) throw new Error(`cannot write ${archive}: ${stderr}`);
+  await runChecked(host, 'tar', ['-czf', `${archive}.new`, '-C', folders.stateParent, 'slurmctld'], {
+    timeoutMs: databaseCopyTimeoutMs,
+    // Exit code 1 means that slurmctld has changed the folder meanwhile. It replaces files whole, so each of them is complete.
+    accepted: [0, 1],
+    explain: ({ stderr }) => new Error(`cannot write ${archive}: ${stderr}`),
+  });
   await host.rename(archive, `${archive}.1`);
   await host.rename(`${archive}.new`, archive);
   return archive;

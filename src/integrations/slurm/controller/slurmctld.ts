@@ -1,9 +1,9 @@
 // Starts and stops slurmctld. Never starts slurmctld while it might still be running on another node. If slurmctld rejects the
 // configuration, the agent retries with a fallback configuration.
 import { dirname } from 'node:path';
-import { reportsTimeout } from '../../../host/child-process.ts';
 import { isGenerated, logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { isTimeout, succeeds } from '../../../host/run-checked.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
@@ -68,7 +68,7 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
     if (logged.includes(leaseEndText) || start.beginsInMs() > 0) throw expired();
     if (!(error instanceof ServiceError) || conf === fallback) throw error;
     // Neither does a busy machine. The configuration would never be tried again.
-    if (error.reason === slowStart || reportsTimeout(error.message)) throw error;
+    if (error.reason === slowStart || isTimeout(error)) throw error;
     await stopDaemon(host, slurmctld);
     await startAnswering(host, { ...start, conf: fallback, saved: false });
     Object.assign(refusal, { text: conf, why: error.message });
@@ -146,7 +146,7 @@ async function hasLostAddress(host: Host): Promise<boolean> {
 }
 
 export async function answers(host: Host): Promise<boolean> {
-  return (await host.run('squeue', ['--noheader'], { timeoutMs: slurmQueryTimeoutMs })).exitCode === 0;
+  return await succeeds(host, 'squeue', ['--noheader'], { timeoutMs: slurmQueryTimeoutMs });
 }
 
 /** Whether the process is paused (proc(5): state T). A paused process keeps its port open but does not respond. */

@@ -1,9 +1,12 @@
 // Starts and stops SLURM's daemons. The daemons run in the background and outlive the agent. A daemon is never started if it is already
 // running: a second slurmctld would find the first one by its PID file and kill it.
+
+import { wasKilled } from '../../../host/child-process.ts';
 import { logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs, daemonAppearTimeoutMs } from '../../../host/limits.ts';
 import { evictUsers } from '../../../host/port-holders.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { agentUnit, controlPlane, inUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
@@ -117,14 +120,16 @@ export async function startDaemon(
   const unit = `clusteros-${program}-${uptimeS.replace('.', '')}`;
   const [launcher, ...args] = inOwnUnit(unit, command, isProtected);
   await evictUsers(host, ports);
-  const { exitCode, stderr } = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
+  const launch = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
+  const isLaunched = launch.exitCode === 0;
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
-  if (exitCode === 0 && (await waitUntil(host, times, isRunning))) return;
+  if (isLaunched && (await waitUntil(host, times, isRunning))) return;
   const logged = await logEnd(host, log, logLength);
-  if (exitCode < 0 || (exitCode === 0 && !/fatal|error/i.test(logged) && (await hasProcess(host, daemon))))
+  const isStarting = isLaunched && !/fatal|error/i.test(logged) && (await hasProcess(host, daemon));
+  if (isStarting || wasKilled(launch))
     throw new ServiceError(slowStart, `${program} is slow to start: the machine may be overloaded`);
   const printed = await journalOf(host, unit);
-  throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || stderr);
+  throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || launch.stderr);
 }
 
 /**
@@ -145,9 +150,10 @@ const hasProcess = async (host: Host, daemon: Daemon) =>
 /** Runs systemctl on all units of a daemon, and resolves with its output. */
 async function onUnits(host: Host, daemon: Daemon, ...args: readonly string[]): Promise<string> {
   const argv = [...args, `clusteros-${daemon.program}-*.service`];
-  const { exitCode, stdout, stderr } = await host.run('systemctl', argv, { timeoutMs: commandTimeoutMs });
-  if (exitCode !== 0) throw errorFrom(attempt(daemon), stderr);
-  return stdout;
+  return await runChecked(host, 'systemctl', argv, {
+    timeoutMs: commandTimeoutMs,
+    explain: ({ stderr }) => errorFrom(attempt(daemon), stderr),
+  });
 }
 
 /**

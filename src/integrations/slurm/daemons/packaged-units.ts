@@ -3,6 +3,7 @@
 // outdated queue.
 import type { Host } from '../../../host/host.ts';
 import { systemdReloadTimeoutMs } from '../../../host/limits.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 
 const units: readonly string[] = ['slurmctld.service', 'slurmd.service', 'munge.service'];
@@ -19,13 +20,14 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
   const contents = await Promise.all(which.map(unit => host.readFile(fileOf(unit))));
   const due = which.filter((_, at) => contents[at]?.length !== 0);
   if (due.length === 0) return;
-  const { exitCode, stderr } = await host.run('systemctl', ['mask', ...due], {
-    timeoutMs: systemdReloadTimeoutMs,
-  });
-  if (exitCode === 0) return;
   const fix = `move ${due.map(fileOf).join(', ')} aside, then run "systemctl mask ${due.join(' ')}"`;
-  const detail = `cannot mask SLURM's systemd units (${stderr.trim()}): ${fix}`;
-  throw new ServiceError('unit-not-masked', detail, { hasWaited: true });
+  await runChecked(host, 'systemctl', ['mask', ...due], {
+    timeoutMs: systemdReloadTimeoutMs,
+    explain({ stderr }) {
+      const detail = `cannot mask SLURM's systemd units (${stderr.trim()}): ${fix}`;
+      return new ServiceError('unit-not-masked', detail, { hasWaited: true });
+    },
+  });
 }
 
 /** Allows systemd to start the packaged units again. */

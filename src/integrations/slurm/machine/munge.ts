@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
+import { succeeds } from '../../../host/run-checked.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import type { Counterpart, Counterparts } from '../../../reconcile/counterparts.ts';
 import { action, failure, type Step } from '../../../reconcile/step.ts';
@@ -57,7 +58,7 @@ export async function hasKey(host: Host, key: Uint8Array): Promise<boolean> {
 
 /** Whether munged is responding. */
 export async function mungeAnswers(host: Host): Promise<boolean> {
-  return (await host.run('munge', ['--no-input'], { timeoutMs: commandTimeoutMs })).exitCode === 0;
+  return await succeeds(host, 'munge', ['--no-input'], { timeoutMs: commandTimeoutMs });
 }
 
 /**

@@ -5,6 +5,7 @@ import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import type { AnswerTo } from '../../../model/requests.ts';
+import { someOf } from '../../../model/text.ts';
 import { removedUsers, settingsIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
@@ -37,7 +38,7 @@ export class QueueUsers {
     this.users = this.users.filter(({ uid }) => !removed.includes(uid));
     const unknown = this.users.filter(({ name }) => name === '').map(({ uid }) => uid);
     if (unknown.length === 0) return {};
-    const detail = `slurmctld will not start jobs for users that do not exist on this machine (UID ${someOf(unknown)})`;
+    const detail = `slurmctld will not start jobs for users that do not exist on this machine (UID ${summaryOf(unknown)})`;
     return { reason: 'uid-unknown', detail: `${detail}: ${fix}` };
   };
 }
@@ -66,14 +67,11 @@ export function userWatch(counterparts: Counterparts): Check {
         );
     }
     if (found.length === 0) return {};
-    return { reason: 'uid-differs', detail: `SLURM starts jobs by UID, but ${someOf(found)}: ${fix}` };
+    return { reason: 'uid-differs', detail: `SLURM starts jobs by UID, but ${summaryOf(found)}: ${fix}` };
   };
 }
 
-function someOf(texts: readonly string[]): string {
-  const more = texts.length > usersShownMax ? ` (and ${texts.length - usersShownMax} more)` : '';
-  return `${texts.slice(0, usersShownMax).join('; ')}${more}`;
-}
+const summaryOf = (texts: readonly string[]) => someOf(texts, { shownMax: usersShownMax, separator: '; ' });
 
 /** Describes each user whose UID on this machine differs from their UID on the controller. */
 async function differences(

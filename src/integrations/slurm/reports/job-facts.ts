@@ -4,12 +4,13 @@ import { z } from 'zod';
 import { logEnd } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
+import { runChecked } from '../../../host/run-checked.ts';
 import { groupOf, type JobFacts } from '../../../model/jobs.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import { sendsRecords } from '../accounting/registration.ts';
 import { outputOf } from '../commands.ts';
 import { cancelMark, nameFrom, tasksIn } from '../controller/workload.ts';
-import { errorFrom } from '../errors.ts';
+import { failureOf } from '../errors.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 
@@ -54,9 +55,11 @@ async function ask(host: Host, [program = '', ...args]: readonly string[], env =
     outputMax,
     env: { ...env, SLURM_TIME_FORMAT: '%s', SLURM_BITSTR_LEN: '0' },
   };
-  const { exitCode, stdout, stderr } = await host.run(program, args, options);
-  if (exitCode !== 0 && !unknownJob.test(stderr)) throw errorFrom('looking up the job', stderr);
-  return stdout;
+  return await runChecked(host, program, args, {
+    ...options,
+    isHarmless: ({ stderr }) => unknownJob.test(stderr),
+    explain: outcome => failureOf('looking up the job', program, outcome),
+  });
 }
 
 /** Users choose some of the fields, so a random text ends each one. */

@@ -3,7 +3,7 @@
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
-import { commandTimeoutMs } from '../../../host/limits.ts';
+import { hasNoProcess } from '../../../host/pgrep.ts';
 import { drainMark, isDrained, isOurDrain, nodesFrom, scontrol, squeue } from '../commands.ts';
 import { files, folders } from '../names.ts';
 
@@ -38,11 +38,12 @@ export async function giveUpJobs(host: Host, name: string): Promise<void> {
 }
 
 /** A node that goes down loses its running jobs too. Beside those, slurmctld has to ask again, which it does within 160 s (re_kill_job). */
+/** False also if that is unknown. */
+export const hasNoJobSteps = (host: Host): Promise<boolean> =>
+  hasNoProcess(host, '--uid', '0', '--exact', 'slurmstepd');
+
 async function hasOnlyEndedJobs(host: Host, name: string): Promise<boolean> {
-  const steps = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], {
-    timeoutMs: commandTimeoutMs,
-  });
-  if (steps.exitCode !== 1) return false;
+  if (!(await hasNoJobSteps(host))) return false;
   const states = (await squeue(host, '--nodelist', name, '--format', '%T')).split(/\s+/).filter(Boolean);
   return states.length > 0 && states.every(state => state === 'COMPLETING');
 }

@@ -1,5 +1,7 @@
-// Parses durations such as `10s`, and formats durations, numbers and lists.
-import { namesShownMax } from './limits.ts';
+// Parses durations such as `10s`, and formats durations, counts, sizes and lists. It imports nothing, so the web page can use it too.
+
+/** How many names fit on one line of a terminal. */
+export const namesShownMax = 3;
 
 const unitMs = { ms: 1, s: 1000, m: 60_000, h: 3600_000, d: 24 * 3600_000 } as const;
 
@@ -45,15 +47,27 @@ export function tallyText(words: readonly string[]): string {
   return groups.map(([word, all = []]) => `${word}: ${all.length}`).join(', ');
 }
 
-/** Formats a list of names, shortening it if necessary: `atlas, borea, ceres and 2 more`. */
+/** Formats a list of names, shortening it if necessary: `atlas, borea and ceres`, `atlas, borea, ceres and 2 more`. */
 export function listed(names: readonly string[]): string {
-  const rest = names.length - namesShownMax;
-  const parts = rest > 0 ? [...names.slice(0, namesShownMax), `${rest} more`] : names;
-  return parts.join(', ').replace(/, ([^,]*)$/, ' and $1');
+  if (names.length > namesShownMax) return someOf(names);
+  return names.join(', ').replace(/, ([^,]*)$/, ' and $1');
 }
 
-/** Formats a size: `812 B`, `1.5 MiB`, `20.0 GiB`. */
+/** Joins the first `shownMax` texts, and counts the others: `a, b and 2 more`, `a; b; and 2 more`. */
+export function someOf(
+  texts: readonly string[],
+  { shownMax = namesShownMax, separator = ', ' } = {},
+): string {
+  const shown = texts.slice(0, shownMax).join(separator);
+  const hidden = texts.length - shownMax;
+  if (hidden <= 0) return shown;
+  return `${shown}${separator === ', ' ? ' ' : separator}and ${hidden} more`;
+}
+
+/** Formats a size: `812 B`, `1.5 MiB`, `300 MiB`, `20.0 GiB`. */
 export function sizeText(bytes: number): string {
   if (bytes < 100_000) return `${bytes} B`;
-  return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+  const mib = bytes / 2 ** 20;
+  if (mib >= 1024) return `${(mib / 1024).toFixed(1)} GiB`;
+  return `${mib.toFixed(mib < 10 ? 1 : 0)} MiB`;
 }
