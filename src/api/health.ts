@@ -19,9 +19,9 @@ export const askHealth = async (client: Pick<AdminClient, 'getHealth'>) =>
  * Returns a problem description if this node is the leader but a majority has not confirmed its leadership. Otherwise, returns an empty
  * string. Only the leader reports this problem, because on other nodes the confirmation might just be late.
  */
-export function leaderFault(reply: Leader__Output, ownId: string): string {
+export function leaderFault(reply: Leader__Output, ownId: string): string | undefined {
   return reply.confirmed || reply.id !== ownId
-    ? ''
+    ? undefined
     : `${reply.name} is the leader, but a majority of the voters has not confirmed its leadership`;
 }
 

@@ -88,7 +88,10 @@ export function standingFailures<
       for (const key of latest.keys()) if (key.endsWith(`/${member}`)) latest.delete(key);
     latest.set(`${service}/${role}/${member}`, operation);
   }
-  return [...latest.values()].filter(
-    ({ role, outcome, reason }) => outcome === 'failed' && !leaveNoFault.has(role) && !noProblem.has(reason),
-  );
+  const failed = [...latest.values()].filter(({ outcome }) => outcome === 'failed');
+  return failed.filter(({ service, role, reason }) => {
+    // A leave or a recovery can be cancelled only before it has changed anything.
+    const wasWithdrawn = service === 'k3s' && reason === 'cancelled';
+    return !wasWithdrawn && !leaveNoFault.has(role) && !noProblem.has(reason);
+  });
 }

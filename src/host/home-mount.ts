@@ -47,10 +47,10 @@ export async function spaceInHome(host: Host): Promise<Space> {
 }
 
 /**
- * Syncs one byte to the member's own file. Resolves with the reason if that fails, and with an empty text otherwise.
+ * Syncs one byte to the member's own file. Resolves with the reason if that fails, and with undefined otherwise.
  * @throws ServiceError if the storage is not responding
  */
-export async function writeFailure(host: Host, member: string): Promise<string> {
+export async function writeFailure(host: Host, member: string): Promise<string | undefined> {
   // The folder belongs to nobody, so do not follow a link in it.
   const flags = ['oflag=nofollow,nonblock', 'conv=fsync,notrunc'];
   const args = ['if=/dev/zero', `of=${probeFolder}/${member}`, 'bs=1', 'count=1', 'status=none', ...flags];
@@ -58,11 +58,11 @@ export async function writeFailure(host: Host, member: string): Promise<string> 
     timeoutMs: homeAnswerTimeoutMs,
     env: { LC_ALL: 'C' },
   });
-  if (exitCode === 0) return '';
+  if (exitCode === 0) return undefined;
   const why = exitCode < 0 ? 'no response' : stderr.trim().split('\n')[0]?.replace(/.*: /, '') || 'failed';
   // Full home folders must not stop the cluster.
   if (/^(No space left|Disk quota|No such file|Permission denied)/.test(why))
-    return spaceInHome(host).then(() => '');
+    return spaceInHome(host).then(() => undefined);
   return why;
 }
 

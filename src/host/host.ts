@@ -1,4 +1,4 @@
-// Gives controllers and integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/integrations/memory-host.ts).
+// Gives controllers and integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/host/memory-host.ts).
 // test/unit/contract/host.suite.ts checks that the fake behaves like the real host.
 import { closeSync, constants, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { chmod, chown, mkdir, open, rename, rm, stat, truncate } from 'node:fs/promises';

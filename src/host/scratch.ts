@@ -130,10 +130,10 @@ async function mountVolume(host: Host): Promise<void> {
   });
 }
 
-/** Unmounts the volume, and deletes it if it has no files. Resolves with what stays; empty if nothing does. @throws ServiceError */
-export async function releaseScratch(host: Host): Promise<string> {
+/** Unmounts the volume, and deletes it if it has no files. Resolves with what stays; undefined if nothing does. @throws ServiceError */
+export async function releaseScratch(host: Host): Promise<string | undefined> {
   await host.removeFile(scratchReadyFile);
-  if (!(await mountedVolume(host))) return '';
+  if (!(await mountedVolume(host))) return undefined;
   const files = await host.run('find', [scratchFolder, '!', '-type', 'd', '-print', '-quit'], {
     timeoutMs: commandTimeoutMs,
   });
@@ -142,5 +142,5 @@ export async function releaseScratch(host: Host): Promise<string> {
   if (files.exitCode !== 0 || files.stdout !== '')
     return `the files of ${scratchFolder} stay in ${scratchImage}`;
   await host.removeFile(scratchImage);
-  return '';
+  return undefined;
 }

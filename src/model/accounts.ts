@@ -97,14 +97,14 @@ export function uidsOf(survey: Survey, name: string): readonly number[] {
     .map(([uid]) => uid);
 }
 
-/** Says who has the UID on which member, if that is not the same person everywhere; empty otherwise. */
-export function clashOf(survey: Survey, uid: number): string {
+/** Says who has the UID on which member, if that is not the same person everywhere; undefined otherwise. */
+export function clashOf(survey: Survey, uid: number): string | undefined {
   const holders = [...survey].flatMap(([member, accounts]) => {
     const account = accounts.find(each => each.database === 'passwd' && each.id === uid);
     return account ? [{ member, name: account.name }] : [];
   });
   const people = [...Map.groupBy(holders, ({ name }) => name)];
-  if (people.length < 2) return '';
+  if (people.length < 2) return undefined;
   const places = people.map(([name, [first]]) => `${name} on ${first?.member}`).sort();
   return `UID ${uid} is ${places.join(', but ')}`;
 }

@@ -106,21 +106,6 @@ export const versionShape = z.object({
 });
 export type Version = z.infer<typeof versionShape>;
 
-const path = z
-  .string()
-  .max(4096)
-  .regex(/^(\/[^\0]*)?$/);
-
-/** An empty `backup` means the newest complete one that has the path. `to` is the folder to restore into; empty for the original place. */
-export const restoreRequest = z.object({
-  path,
-  to: path,
-  backup: z.string().max(64),
-  overwrite: z.boolean(),
-  dryRun: z.boolean(),
-});
-export type RestoreRequest = z.infer<typeof restoreRequest>;
-
 export const restoreResult = z.object({
   backup: z.string(),
   atMs: z.number(),

@@ -7,6 +7,7 @@ const resources = {
   folders: 'the shared folders',
   copies: 'the copies of the shared folders',
   repository: 'the repository of the backups',
+  turn: 'the turn to reboot',
   /** An operation that holds this alone may stop the machine. */
   uptime: 'the machine',
   membership: 'the member',
@@ -80,7 +81,10 @@ const table: Table = {
           exclusive('uptime', 'wait', { member, from: 'voters' }),
         ]
       : [],
-  reboot: ({ node: member }) => [exclusive('uptime', 'wait', { member, from: 'reboot' })],
+  reboot: ({ node: member }) => [
+    exclusive('turn', 'wait', { from: 'drain' }),
+    exclusive('uptime', 'wait', { member, from: 'reboot' }),
+  ],
   // These follow a role assignment, which has a fencing token of its own.
   join: () => [],
   leave: () => [],
@@ -172,6 +176,16 @@ export function blockerOf(cluster: Cluster, operation: OperationView, index = st
     claimsOf(operation).filter(({ from = steps[0]?.name }) => from === steps[index]?.name),
     claimsIn(cluster).filter(each => each.isHeld && each.id !== id),
   );
+}
+
+/** Like {@link blockerOf}, but only what keeps the step from beginning. A reboot asks about the uptime itself, unless it is forced. */
+export function enforcedBlockerOf(
+  cluster: Cluster,
+  operation: OperationView,
+  index = stepIndexOf(operation),
+) {
+  const blocker = blockerOf(cluster, operation, index);
+  return operation.kind === 'reboot' && blocker?.resource === 'uptime' ? undefined : blocker;
 }
 
 /** The operation that needs this member running. Reboots and upgrades keep out of each other's way by their own rules. */

@@ -19,15 +19,17 @@ export function isCurrent(node: ViewNode, report: ServiceReport | undefined): re
   return report !== undefined && isHere(node) && report.drainId === node.drain?.id;
 }
 
-/** Returns the decision that gives `owner` this reason on the node, if one is needed. An empty reason lifts the present one. */
-export function keepReason(node: ViewNode, owner: string, wanted: string, requeueAtMs = 0): Decision[] {
+/** Returns the decision that gives `owner` this reason on the node, if one is needed. Undefined lifts the present one. */
+export function keepReason(
+  node: ViewNode,
+  owner: string,
+  wanted: string | undefined,
+  requeueAtMs = 0,
+): Decision[] {
+  const present = reasonsOf(node)[owner];
+  if (!wanted) return present === undefined ? [] : [{ kind: 'resume', node: node.id, owner }];
   const reason = wanted.replace(/[\p{Cc}"]/gu, ' ').slice(0, drainReasonLengthMax);
-  if (reason === (reasonsOf(node)[owner] ?? '')) return [];
-  return [
-    reason === ''
-      ? { kind: 'resume', node: node.id, owner }
-      : { kind: 'drain', node: node.id, owner, reason, requeueAtMs },
-  ];
+  return reason === present ? [] : [{ kind: 'drain', node: node.id, owner, reason, requeueAtMs }];
 }
 
 /** Returns the work of a role that runs jobs or pods, according to the node's report. @param title name of the service, for people */

@@ -33,7 +33,7 @@ export const serviceIp = '169.254.20.49';
  * which would tell programs that their files are gone.
  */
 export const nfsPort = 649;
-/** DRBD's port for each slot. */
+/** DRBD's port for each of a member's two devices. */
 export const replicationPorts = [650, 651] as const;
 export const storagePorts: readonly number[] = [nfsPort, ...replicationPorts];
 

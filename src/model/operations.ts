@@ -1,6 +1,6 @@
 // An operation is a sequence with an end. The leader records its progress in the log, so that the next leader can continue it.
 import { z } from 'zod';
-import { restoreRequest } from './backup.ts';
+import { restoreRequest } from './restore-request.ts';
 import { count, text, texts } from './state/shapes.ts';
 
 /** What each kind of operation is asked to do. */

@@ -58,20 +58,20 @@ const holdsCopy = (view: ClusterView, { id }: ViewNode) =>
 /** A standby that stays offline or broken for this long is replaced. A reboot takes less, and a new copy can take hours. */
 export const replacedAfterMs = 600_000;
 
-/** Says why a member should have no copy; empty if it may. The text continues its name. */
-export function whyNoCopy(view: ClusterView, node: ViewNode): string {
+/** Says why a member should have no copy; undefined if it may. The text continues its name. */
+export function whyNoCopy(view: ClusterView, node: ViewNode): string | undefined {
   const { obstacle, capacityGib: room, disk } = statusOf(node);
   const neededGib = view.storage.volume?.sizeGib ?? 1;
   if (runningOperations(view, 'remove').some(each => each.node === node.id)) return 'is leaving';
   if (isLaptop(node)) return 'is a laptop';
   if (obstacle) return obstacle;
   const isLost = node.awayMs >= replacedAfterMs && !view.storage.volume?.isStandbyCurrent;
-  if (holdsCopy(view, node) && !isLost) return '';
+  if (holdsCopy(view, node) && !isLost) return undefined;
   if (!isHere(node)) return 'is offline';
   if (isEvacuating(node)) return 'is drained';
   if (room === undefined || disk !== placeOn(view, node.id).disk)
     return 'has not reported its free space yet';
-  return room < neededGib ? `has room for only ${room} of ${neededGib} GiB` : '';
+  return room < neededGib ? `has room for only ${room} of ${neededGib} GiB` : undefined;
 }
 
 type Merits = readonly (number | boolean)[];
@@ -94,7 +94,7 @@ function isRoomy(view: ClusterView, node: ViewNode): boolean {
 export function wantedPlaces(view: ClusterView): readonly Place[] {
   const sites = sitesOf(view);
   const able = view.nodes.filter(
-    node => whyNoCopy(view, node) === '' && (holdsCopy(view, node) || !isMeasuring([node])),
+    node => whyNoCopy(view, node) === undefined && (holdsCopy(view, node) || !isMeasuring([node])),
   );
   const neighbours = (node: ViewNode, among: readonly ViewNode[]) =>
     among.filter(each => each !== node && sites.get(each.id) === sites.get(node.id)).length;
@@ -181,7 +181,7 @@ function nextChange(view: ClusterView, volume: Volume): StorageChange | undefine
     return view.nodes.filter(isHere).every(hasSwitched) ? { kind: 'discard' } : undefined;
   }
   const holder = memberAt(view, server);
-  if (volume.isNew && (!holder || whyNoCopy(view, holder) !== '')) return { kind: 'discard' };
+  if (volume.isNew && (!holder || whyNoCopy(view, holder) !== undefined)) return { kind: 'discard' };
   // A removed server that still runs cannot record the loss of its standby any more, and so confirms nothing.
   if (!holder) return volume.isStandbyCurrent && memberAt(view, standby) ? { kind: 'hand-over' } : undefined;
   if (standby && !memberAt(view, standby)) return { kind: 'drop-standby' };
@@ -239,7 +239,7 @@ export function removalDisruption(view: ClusterView, id: string): Disruption | u
     return undefined;
   const { server, standby, isStandbyCurrent } = volume;
   const hasHeir = view.nodes.some(
-    each => ![id, server.node].includes(each.id) && isHere(each) && whyNoCopy(view, each) === '',
+    each => ![id, server.node].includes(each.id) && isHere(each) && whyNoCopy(view, each) === undefined,
   );
   const moving = {
     text: `the copy of the shared folders on ${node.name} must move first`,

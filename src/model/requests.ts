@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { accountName, accountShape, renumberingShape } from './accounts.ts';
-import { backupShape, restoreRequest, restoreResult, taskStatus, versionShape } from './backup.ts';
+import { backupShape, restoreResult, taskStatus, versionShape } from './backup.ts';
 import { shareShape } from './division.ts';
 import { filePlanShape, placeShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
@@ -10,6 +10,7 @@ import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadSha
 import { credentialShape } from './kubeconfig.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
+import { restoreRequest } from './restore-request.ts';
 import { grantShape } from './subordinate-ids.ts';
 import { copiedHome, surveyShape as filesSurvey, repairedProject } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';

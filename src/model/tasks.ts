@@ -2,10 +2,11 @@
 
 import { z } from 'zod';
 import { renumberingShape } from './accounts.ts';
-import { backupShape, restoreRequest, restoreResult, versionShape } from './backup.ts';
+import { backupShape, restoreResult, versionShape } from './backup.ts';
 import { amountShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
 import { kubeconfigShape } from './kubeconfig.ts';
+import { restoreRequest } from './restore-request.ts';
 
 const text = z.string();
 const count = z.int().min(0);

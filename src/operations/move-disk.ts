@@ -41,7 +41,7 @@ export const moveDisk: Sequence<'move-disk'> = {
             'member-offline',
             `${member.name} is offline, and gets its copy when it returns`,
           );
-        if (why !== '') return `${member.name} ${why}`;
+        if (why !== undefined) return `${member.name} ${why}`;
         if (place.disk !== spec.uuid || !wantedPlaces(view).includes(place))
           throw new StepFailure('superseded', 'the copies go to disks that were added later');
         const own = copiesOf(view.storage).filter(each => each.node === node);

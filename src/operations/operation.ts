@@ -72,7 +72,7 @@ export interface OperationStepOf<Kind extends OperationKind> {
     context: OperationContext,
     operation: OperationOf<Kind>,
     waitedMs: number,
-  ): Promise<string | undefined> | Promise<void>;
+  ): Promise<string | undefined> | Promise<void> | string | undefined;
 }
 
 export interface Sequence<Kind extends OperationKind = OperationKind> {

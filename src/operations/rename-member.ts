@@ -54,8 +54,8 @@ export function decideDepartures(view: ClusterView): Decision[] {
     const renaming = runningOperations(view, 'rename').some(each => each.node === node.id);
     const leaving = runningOperations(view, 'remove').some(each => each.node === node.id && each.spec.leaves);
     return [
-      ...keepReason(node, 'rename', renaming ? 'it is being renamed' : ''),
-      ...keepReason(node, 'leave', leaving ? 'it is leaving the cluster' : ''),
+      ...keepReason(node, 'rename', renaming ? 'it is being renamed' : undefined),
+      ...keepReason(node, 'leave', leaving ? 'it is leaving the cluster' : undefined),
     ];
   });
 }

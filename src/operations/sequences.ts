@@ -2,9 +2,12 @@
 import type { OperationKind, OperationOf, OperationView } from '../model/operations.ts';
 import type { ClusterView } from '../model/view.ts';
 import { backup, checkBackup } from './backup.ts';
+import { leaveRole } from './leave-role.ts';
 import { moveDisk } from './move-disk.ts';
 import { moveStorage } from './move-storage.ts';
 import type { Sequence } from './operation.ts';
+import { reboot } from './reboot/reboot.ts';
+import { recoverDatastore } from './recover-datastore.ts';
 import { removeMember } from './remove-member.ts';
 import { renameMember } from './rename-member.ts';
 import { restoreCluster } from './restore-cluster.ts';
@@ -19,21 +22,17 @@ export const sequences = [
   checkBackup,
   restoreFiles,
   restoreCluster,
+  reboot,
+  leaveRole,
+  recoverDatastore,
 ] as readonly Sequence[];
 
-const automatic =
-  'the cluster keeps trying to give each member its roles, and ends this when the role has moved';
-const reasons: Partial<Record<OperationKind, string>> = {
-  join: `${automatic}. To take the member out of use, run "clusterctl member drain"`,
-  leave:
-    'the member would keep a role that it must not have any more. If it is lost, run "clusterctl member remove"',
-  recover:
-    'the other servers may have lost their roles already. A recovery from another member or snapshot replaces this one',
-};
+const joinReason =
+  'the cluster keeps trying to give each member its roles, and ends this when the role has moved. To take the member out of use, run "clusterctl member drain"';
 
 /** Says why a running operation must go on, and what to do instead; undefined if it can be cancelled now. */
-export const whyNotCancellable = (view: ClusterView, operation: OperationView): string | undefined =>
-  reasons[operation.kind] ??
-  sequences
-    .find(({ kind }) => kind === operation.kind)
-    ?.whyIrreversible?.(view, operation as OperationOf<OperationKind>);
+export function whyNotCancellable(view: ClusterView, operation: OperationView): string | undefined {
+  if (operation.kind === 'join') return joinReason;
+  const sequence = sequences.find(({ kind }) => kind === operation.kind);
+  return sequence?.whyIrreversible?.(view, operation as OperationOf<OperationKind>);
+}

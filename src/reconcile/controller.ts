@@ -16,7 +16,7 @@ export interface RoleGroup {
   /** Set for housekeeping that carries out no command and may take minutes. The member's observed generation does not wait for it. */
   readonly isBackground?: true;
   /** True if the group needs another pass soon, even if it reports no problem. */
-  isRestless?(): boolean;
+  needsPassSoon?(): boolean;
   /**
    * Whether a change of this report of another member or group needs a pass. It is asked only about reports for the group's own service. Those of
    * the holder of its exclusive role always do.
@@ -105,9 +105,9 @@ export interface Controller extends Availability {
   /**
    * Stops all of the controller's processes on this node, and deletes its keys and settings. Called when the node leaves the
    * cluster, when no pass is running, and perhaps without an agent. Must leave alone what ClusterOS has not set up.
-   * Resolves with a remark about what stays on purpose, or with an empty string. Rejects if it could not finish, and can be repeated.
+   * Resolves with a remark about what stays on purpose, or with undefined. Rejects if it could not finish, and can be repeated.
    */
-  withdraw?(host: Host): Promise<string>;
+  withdraw?(host: Host): Promise<string | undefined>;
 }
 
 /** A scheduler that the leader joins the members to: SLURM or k3s. */
@@ -117,7 +117,7 @@ export interface Integration extends Controller {
   readonly requests: RequestHandlers;
   capabilities(host: Host): Promise<Capability[]>;
   decide(view: ClusterView): Decision[];
-  withdraw(host: Host): Promise<string>;
+  withdraw(host: Host): Promise<string | undefined>;
 
   /** Absent unless a daemon must stop the moment the role lease expires. */
   readonly exclusiveRole?: ExclusiveRole;
@@ -147,8 +147,8 @@ export interface Datastore {
     view: ClusterView,
     node: string,
   ): { readonly assignment: Assignment; readonly steps: readonly string[] } | undefined;
-  /** Explains why the service's data must not be discarded now; empty if it is safe to discard. */
-  forgetRefusal(view: ClusterView): string;
-  /** Explains why no member has a role in the service and how to fix that; empty if any member has a role. */
-  idleReason(view: ClusterView): string;
+  /** Explains why the service's data must not be discarded now; undefined if it is safe to discard. */
+  forgetRefusal(view: ClusterView): string | undefined;
+  /** Explains why no member has a role in the service and how to fix that; undefined if any member has a role. */
+  idleReason(view: ClusterView): string | undefined;
 }

@@ -11,8 +11,8 @@ export interface Copies {
    * no effect.
    */
   hold(token: number, folder: string): Promise<void>;
-  /** Why the held folder has not been offered to other nodes for a while; empty if it has. */
-  problem(): string;
+  /** Why the held folder has not been offered to other nodes for a while; undefined if it has. */
+  problem(): string | undefined;
   /**
    * Saves the folder's final state as the local copy, and stops watching the folder. Call this only after all programs have stopped writing
    * to the folder.

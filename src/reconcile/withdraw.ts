@@ -7,8 +7,8 @@ export interface Withdrawal {
   /** The controller's name. */
   readonly name: string;
   readonly isDone: boolean;
-  /** The failure, or the controller's remark; empty if there is neither. */
-  readonly text: string;
+  /** The failure, or the controller's remark; undefined if there is neither. */
+  readonly text: string | undefined;
 }
 
 /** Withdraws the controllers in their order. A failure of one does not keep the others running. */
@@ -19,9 +19,11 @@ export async function* withdrawAll(
   for (const controller of controllers) {
     if (!controller.withdraw) continue;
     const { name } = controller;
-    yield await controller.withdraw(host).then(
-      text => ({ name, isDone: true, text }),
-      error => ({ name, isDone: false, text: messageOf(error) }),
-    );
+    try {
+      const remark = await controller.withdraw(host);
+      yield { name, isDone: true, text: remark };
+    } catch (error) {
+      yield { name, isDone: false, text: messageOf(error) };
+    }
   }
 }

@@ -64,19 +64,20 @@ async function chooseSlurm(host: Host, { clusterSlurm, installer }: SoftwareWish
 
 /** @param present the installed version of munge */
 async function chooseMunge(host: Host, { installer }: SoftwareWish, present: string | undefined) {
-  if (present !== undefined && mungeFault(present) === '') return { needsUpdate: false, findings: [] };
+  if (present !== undefined && mungeFault(present) === undefined) return { needsUpdate: false, findings: [] };
   const candidate = await candidateOf(host, 'munge');
-  const hasFix = candidate !== '' && mungeFault(candidate) === '';
+  const hasFix = candidate !== '' && mungeFault(candidate) === undefined;
   if (hasFix && installer !== 'nobody') return { needsUpdate: present !== undefined, findings: [] };
   const version = present ?? candidate;
-  const why = version && mungeFault(version);
+  const why = version ? mungeFault(version) : undefined;
+  if (why === undefined) return { needsUpdate: false, findings: [] };
   const finding = hasFix
     ? { why, fix: updateMunge }
     : {
         why: `${why}, and this machine's package lists have no fix`,
         fix: `turn on the distribution's security updates, and ${updateMunge}. If that does not help, move to a later release`,
       };
-  return { needsUpdate: false, findings: why === '' ? [] : [{ ...finding, isWarning: true }] };
+  return { needsUpdate: false, findings: [{ ...finding, isWarning: true }] };
 }
 
 async function hasTimeDaemon(host: Host): Promise<boolean> {
@@ -105,7 +106,7 @@ function packagesFor(storage: string): readonly string[] {
 async function storageFindings(host: Host, usesTailnet: boolean): Promise<readonly Finding[]> {
   const obstacle = (await machineObstacle(host)) || (await systemDiskObstacle(host));
   const warning = (why: string, fix: string) => [{ why, fix, isWarning: true }];
-  if (obstacle !== '')
+  if (obstacle !== undefined)
     return warning(
       `the cluster starts without shared homes, because this machine ${obstacle}`,
       'add a member that can store them, or choose another storage: see "clusterctl home --help"',

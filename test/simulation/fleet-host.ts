@@ -1,5 +1,5 @@
 // A simulated machine with apt and systemd, as far as upgrades and reboots use them.
-import { MemoryHost, type Program } from '../unit/integrations/memory-host.ts';
+import { MemoryHost, type Program } from '../unit/host/memory-host.ts';
 
 export interface Happenings {
   /** apt has begun to replace packages. The host calls `finish` once it has ended, unless the power fails first. */

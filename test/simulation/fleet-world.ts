@@ -278,7 +278,7 @@ export class FleetWorld {
         name: 'removal',
         async withdraw() {
           removed.add(machine);
-          return '';
+          return undefined;
         },
       },
     ];

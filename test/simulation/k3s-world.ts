@@ -2,16 +2,19 @@
 // nodes take as long as on the virtual network, and commands and file writes take time too, so that a process can crash
 // in the middle.
 import assert from 'node:assert/strict';
+import { operationContextOf } from '../../src/agent/handlers/operations.ts';
+import { runOperations } from '../../src/agent/leader/operation-runner.ts';
+import type { AdminContext } from '../../src/agent/request/handler.ts';
 import type { Outcome, Ownership } from '../../src/host/host.ts';
 import { k3sIntegration } from '../../src/integrations/k3s/k3s.ts';
 import type { AnswerTo } from '../../src/model/requests.ts';
 import { type ClusterState, clusterVersionMax } from '../../src/model/state/cluster-state.ts';
 import type { Integration, RoleGroup } from '../../src/reconcile/controller.ts';
 import type { Counterparts } from '../../src/reconcile/counterparts.ts';
+import { MemoryHost } from '../unit/host/memory-host.ts';
+import { MemoryK3s, type MemoryMachine } from '../unit/integrations/k3s/memory-k3s.ts';
 import { clientOn } from '../unit/integrations/k3s/memory-kube.ts';
-import { MemoryHost } from '../unit/integrations/memory-host.ts';
-import { MemoryK3s, type MemoryMachine } from '../unit/integrations/memory-k3s.ts';
-import { request } from '../unit/integrations/requests.ts';
+import { request } from '../unit/reconcile/requests.ts';
 import { leaderOf } from './acts.ts';
 import type { Machine } from './machine.ts';
 import { World } from './world.ts';
@@ -89,6 +92,8 @@ export class K3sWorld {
       nodes,
       host: (name, ip) => this.#host(name, ip),
       integrations: name => [this.#integration(name)],
+      // The steps of a leave and of a recovery only read the view.
+      onStarted: agent => runOperations(agent, operationContextOf({ agent } as AdminContext)),
     });
   }
 
@@ -285,7 +290,7 @@ export class K3sWorld {
   #heard(group: RoleGroup): RoleGroup {
     return {
       name: group.name,
-      isRestless: () => group.isRestless?.() === true,
+      needsPassSoon: () => group.needsPassSoon?.() === true,
       pass: async (host, view, onReport) => {
         const reports = await group.pass(host, view, report => {
           this.#reported.add(JSON.stringify(report));

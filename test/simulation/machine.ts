@@ -2,7 +2,7 @@
 import type { Agent } from '../../src/agent/agent.ts';
 import type { Environment } from '../../src/agent/runtime/environment.ts';
 import type { Host } from '../../src/host/host.ts';
-import { MemoryHost } from '../unit/integrations/memory-host.ts';
+import { MemoryHost } from '../unit/host/memory-host.ts';
 import type { Watched } from './checkers.ts';
 import type { VirtualDisk } from './disk.ts';
 import { sealOf } from './seal.ts';

@@ -347,13 +347,15 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'if (!mark) return undefined;',
     },
   ],
-  'src/integrations/k3s/leader/decide.ts': [
+  'src/integrations/k3s/leader/leave.ts': [
     {
       name: 'k3s: a role is revoked before Kubernetes has removed the node',
       caughtBy: 'S65',
-      from: 'const isForgotten = assignment === undefined || leave?.isGone === true;',
-      to: 'const isForgotten = assignment === undefined || leave?.isDrained === true;',
+      from: 'const isDeleted = isRevoked || leave?.isGone === true;',
+      to: 'const isDeleted = isRevoked || leave?.isDrained === true;',
     },
+  ],
+  'src/integrations/k3s/leader/decide.ts': [
     {
       name: 'k3s: the hash of the CA is stored before the CA exists',
       caughtBy: 'S60c',
@@ -419,7 +421,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       name: 'storage: the server goes on alone without asking the log',
       caughtBy: 'S92',
       saying: 'I24',
-      from: 'if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(subject, false);',
+      from: 'if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(replica, false);',
       to: '',
     },
     {
@@ -445,7 +447,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: "return 'stamp';",
     },
   ],
-  'src/controllers/homes/slot.ts': [
+  'src/controllers/homes/resource.ts': [
     {
       name: 'storage: a deposed server answers its clients with errors',
       caughtBy: 'S92',

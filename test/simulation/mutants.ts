@@ -56,7 +56,7 @@ for (const mutant of chosen) {
     if (!place) throw new Error(`the code to replace for "${mutant.name}" is not in ${mutant.file}`);
     writeFileSync(path, text.slice(0, place.index) + mutant.to + text.slice(place.index + place[0].length));
     const args = mutant.caughtBy.endsWith('.txt')
-      ? ['--test', 'test/unit/scenarios/scenarios.test.ts']
+      ? ['--test', 'test/unit/election/scenarios/scenarios.test.ts']
       : ['test/simulation/run.ts', '--scenario', mutant.caughtBy, '--seeds', String(seeds)];
     // Look for a reported failure: if the run could not even start, it has detected nothing.
     const failure =

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { planRecovery } from '../../src/election/recovery.ts';
 import { clusterVersionMax, emptyState } from '../../src/model/state/cluster-state.ts';
-import { MemoryHost } from '../unit/integrations/memory-host.ts';
+import { MemoryHost } from '../unit/host/memory-host.ts';
 import {
   allHold,
   clusterIdOf,

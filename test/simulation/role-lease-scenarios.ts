@@ -6,7 +6,7 @@ import type { Assignment } from '../../src/model/state/cluster-state.ts';
 import type { ClusterView } from '../../src/model/view.ts';
 import type { Integration } from '../../src/reconcile/controller.ts';
 import { beginsInMs } from '../../src/reconcile/exclusive-role.ts';
-import { MemoryHost } from '../unit/integrations/memory-host.ts';
+import { MemoryHost } from '../unit/host/memory-host.ts';
 import { haveVoters } from './acts.ts';
 import { scenario } from './scenario.ts';
 import { World } from './world.ts';
@@ -125,7 +125,7 @@ function exclusiveIntegration(
 
     settings: { validate: async () => ({ refused: 'this service has no settings' }) },
     requests: {},
-    withdraw: async () => '',
+    withdraw: async () => undefined,
     exclusiveRole: {
       pause: async () => end(),
       stop: async () => undefined,

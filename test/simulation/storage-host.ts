@@ -4,7 +4,7 @@ import { confMark } from '../../src/host/file-text.ts';
 import { homeMountUnit } from '../../src/host/home-mount.ts';
 import type { Outcome, RunOptions } from '../../src/host/host.ts';
 import { copiesFolder } from '../../src/model/home.ts';
-import { MemoryHost, type Program } from '../unit/integrations/memory-host.ts';
+import { MemoryHost, type Program } from '../unit/host/memory-host.ts';
 import { Drbd, newMetadata, type Stored, type Surroundings } from './drbd.ts';
 
 export interface Happenings extends Surroundings {
@@ -18,7 +18,7 @@ export interface Happenings extends Surroundings {
 const sizeGib = 4;
 const failed = (stderr: string) => ({ exitCode: 1, stdout: '', stderr });
 
-/** All copies are on one disk, and use one of the two slots at a time. */
+/** All copies are on one disk, and use one of the two devices at a time. */
 export class StorageHost extends MemoryHost {
   /** By the folder of the copy. */
   stored = new Map<string, Stored>();

@@ -56,13 +56,13 @@ import type { AdminContext, AdminMethod, Handler } from '../request/handler.ts';
 import { Refusal } from '../request/refusal.ts';
 import { membersOf, operationsOf, statusOf } from '../request/replies.ts';
 import { sendAll } from '../send-all.ts';
+import { ConcurrencyLimit } from './concurrency-limit.ts';
 import { localAdmin } from './local-admin.ts';
-import { Ration } from './rations.ts';
 
-const forwards = new Ration(viewerForwardsMax);
+const forwards = new ConcurrencyLimit(viewerForwardsMax);
 /** Open pages ask for these all the time, and must not crowd out a restore. */
-const jobReports = new Ration(2 * viewerForwardsMax);
-const watches = new Ration(viewerWatchesMax);
+const jobReports = new ConcurrencyLimit(2 * viewerForwardsMax);
+const watches = new ConcurrencyLimit(viewerWatchesMax);
 
 /**
  * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work

@@ -29,7 +29,7 @@ export async function withdraw(config: Config, say: (line: string) => void): Pro
   const failures: string[] = [];
   for await (const { name, isDone, text } of withdrawAll(controllers, realHost())) {
     if (!isDone) failures.push(`${name}: ${text}`);
-    else if (text !== '') say(`${name}: ${text}`);
+    else if (text !== undefined) say(`${name}: ${text}`);
   }
   if (failures.length > 0) throw new StartError(failures.join('; '));
 }

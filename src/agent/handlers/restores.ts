@@ -1,9 +1,10 @@
 // Lets users and administrators look at the backups, and restore from them.
 import { normalize } from 'node:path';
-import { type Backup, restoreRequest } from '../../model/backup.ts';
+import type { Backup } from '../../model/backup.ts';
 import type { FilePlan } from '../../model/file-plan.ts';
 import { isShared, projectsFolder, sharedFolder, storageInUse } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
+import { restoreRequest } from '../../model/restore-request.ts';
 import type { SignedRequest } from '../../model/signed-request.ts';
 import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
 import { restoreCluster as clusterSequence, restoreKubernetes } from '../../operations/restore-cluster.ts';

@@ -31,13 +31,14 @@ function integrationNamed({ options: { controllers } }: Agent, service: string):
   );
 }
 
-/** Explains why no member has a role in a service; empty if that is unknown. */
-function idleReasonOf(agent: Agent, service: string): string {
+/** Explains why no member has a role in a service; undefined if that is unknown. */
+function idleReasonOf(agent: Agent, service: string): string | undefined {
   const fixes: Readonly<Record<string, string>> = {
     home: 'the home folders are not stored on the members: run "clusterctl home set replicated"',
     backup: 'run "clusterctl backup set" as root',
   };
-  return integrationNamed(agent, service)?.datastore?.idleReason(agent.view()) ?? fixes[service] ?? '';
+  const datastore = integrationNamed(agent, service)?.datastore;
+  return datastore ? datastore.idleReason(agent.view()) : fixes[service];
 }
 
 export function exclusiveOf({ state }: Agent, service: string): Assignment | undefined {
@@ -162,7 +163,7 @@ export async function replaceKey(
 export const rotateKey: Handler<'RotateServiceKey'> = async (admin, { service, dryRun }) => {
   const { agent } = admin;
   const key = keyOf(agent, service);
-  const idle = key ? '' : integrationNamed(agent, service)?.datastore?.idleReason(agent.view());
+  const idle = key ? undefined : integrationNamed(agent, service)?.datastore?.idleReason(agent.view());
   if (idle) throw notFound('no-role', `${service} is not running: ${idle}`);
   if (!key) throw notFound('no-such-service', `service ${service} has no key to replace`);
   if (!dryRun) await replaceKey(admin, service, key, true);
@@ -230,10 +231,10 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
 /** Discards a service's stored state, so that the service starts empty. */
 export const forgetService: Handler<'ForgetService'> = async (admin, { service }) => {
   const { agent } = admin;
-  const disruption =
-    integrationNamed(agent, service)?.datastore?.forgetRefusal(agent.view()) ??
-    `${service} has no stored state to discard`;
-  if (disruption !== '') throw rejected('needed', disruption);
+  const datastore = integrationNamed(agent, service)?.datastore;
+  if (!datastore) throw rejected('needed', `${service} has no stored state to discard`);
+  const disruption = datastore.forgetRefusal(agent.view());
+  if (disruption !== undefined) throw rejected('needed', disruption);
   await decide(admin, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });
   return {};
 };

@@ -10,7 +10,7 @@ import { messageOf } from '../../model/service-error.ts';
 import { changeShape, openWindow, type Survey } from '../../model/upgrade.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { leftOutText, planFrom, withArrears } from '../../operations/upgrade/plan.ts';
-import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
+import { upgradeStatus } from '../../operations/upgrade/status.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
 import { noCaller } from '../request/caller.ts';
 import { decide, memberNamed, refusalTexts, refuseConflict } from '../request/decide.ts';

@@ -29,7 +29,7 @@ export async function examine(client: HealthSource) {
     status,
     members,
     operations,
-    leaderFault: why === '' ? undefined : { code, why },
+    leaderFault: why === undefined ? undefined : { code, why },
   });
   const problems: readonly DescribedProblem[] = found.map(each => ({ ...each, ...describe(each) }));
   return { status, members, operations, problems, leader: leader instanceof AdminError ? undefined : leader };

@@ -1,7 +1,7 @@
 // On the leader, runs the steps of the operations in src/operations, and records their progress in the log.
 
 import { backoffMs } from '../../host/backoff.ts';
-import { blockerOf, conflictText } from '../../model/claims.ts';
+import { conflictText, enforcedBlockerOf } from '../../model/claims.ts';
 import type { OperationKind, OperationOf, OperationStep } from '../../model/operations.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
@@ -85,7 +85,7 @@ class Run {
   }
 
   async #begin(operation: Running): Promise<boolean> {
-    const blocker = blockerOf(this.#agent.state, operation);
+    const blocker = enforcedBlockerOf(this.#agent.state, operation);
     if (blocker)
       return await this.#wait(operation, `waiting, because ${conflictText(blocker)}`, queueLimitMs);
     return await this.#record(operation, { state: 'running', detail: '', waitedMs: 0 });
@@ -139,11 +139,11 @@ class Run {
   }
 
   async #undo(operation: Running, { reason, detail }: NonNullable<Running['stop']>): Promise<boolean> {
-    const left = await this.#sequence.undo?.(this.#context, operation).then(() => '', messageOf);
+    const failure = await this.#sequence.undo?.(this.#context, operation).then(() => undefined, messageOf);
     this.#attempt.errors += 1;
-    if (left && this.#waitedMs < undoLimitMs) return false;
-    const text = oneLine(left ? `${detail}, but its work may go on: ${left}` : detail);
-    const ending = left && reason === 'cancelled' ? 'not-undone' : reason;
+    if (failure && this.#waitedMs < undoLimitMs) return false;
+    const text = oneLine(failure ? `${detail}, but its work may go on: ${failure}` : detail);
+    const ending = failure && reason === 'cancelled' ? 'not-undone' : reason;
     return await this.#record(operation, { state: 'failed', detail: text }, ending);
   }
 
@@ -151,7 +151,7 @@ class Run {
   async #record(operation: Running, change: Partial<OperationStep>, reason = ''): Promise<boolean> {
     const index = stepIndexOf(operation);
     // Each entry costs every member some work, so the next step begins in the same one if it can.
-    const begins = change.state === 'done' && !blockerOf(this.#agent.state, operation, index + 1);
+    const begins = change.state === 'done' && !enforcedBlockerOf(this.#agent.state, operation, index + 1);
     const steps = operation.steps.map((step, at): OperationStep => {
       if (at === index) return { ...step, ...change };
       return at === index + 1 && begins ? { ...step, state: 'running' } : step;

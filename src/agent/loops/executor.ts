@@ -125,7 +125,7 @@ export class Executor {
     }
     if (!this.#isClosed) this.#onObserved(generation);
     const isSettled =
-      !group.isRestless?.() &&
+      !group.needsPassSoon?.() &&
       this.#reports.every(({ state }) => ['ready', 'drained', 'released', 'absent'].includes(state));
     const usualMs = Math.max(
       reconcileIntervalMs,

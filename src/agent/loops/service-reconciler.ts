@@ -11,7 +11,7 @@ import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import { decideStorageMove } from '../../operations/move-storage.ts';
-import { decideReboots } from '../../operations/reboot/reboot.ts';
+import { decideRebootDrains } from '../../operations/reboot/reboot.ts';
 import { decideDepartures } from '../../operations/rename-member.ts';
 import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
@@ -159,7 +159,7 @@ export class ServiceReconciler {
     return [
       ...controllers.flatMap(controller => controller.decide?.(view) ?? []),
       ...decidePhases(view, controllers),
-      ...decideReboots(view, controllers),
+      ...decideRebootDrains(view),
       ...decideStorageMove(view),
       ...decideDepartures(view),
       ...decideUpgrade(view, controllers),
@@ -175,7 +175,7 @@ export class ServiceReconciler {
       const outcome = isDone
         ? `stopped the cluster's ${name} service and removed its configuration`
         : `cannot remove the cluster's ${name} service`;
-      if (text === '') log.report('service.withdrawn', outcome);
+      if (text === undefined) log.report('service.withdrawn', outcome);
       else log.report('service.withdrawn', `${outcome}; ${text}`, { level: 'warn' });
     }
   }

@@ -57,7 +57,7 @@ export function openKeyExchange(
     async (call, answer) => {
       try {
         const refusal = await members.refusalOfCaller(call);
-        if (refusal !== '') throw new KeyRefusal(refusal);
+        if (refusal !== undefined) throw new KeyRefusal(refusal);
         answer(null, await replyTo(callerOf(call), keyIds.get(call.getPeer()) ?? ''));
       } catch (error) {
         answer({

@@ -14,24 +14,24 @@ export interface PeerGate {
   /** This node's tailnet device id, which is sent to each peer. Empty if the id is unknown or there is no tailnet. */
   readonly device: string;
   /**
-   * Checks that the device at `ip` is allowed to be a peer. Returns an empty string if the device is allowed, or an error message for the
+   * Checks that the device at `ip` is allowed to be a peer. Returns undefined if the device is allowed, or an error message for the
    * operator. Call this before sending anything to `ip`.
    */
-  refusalOf(ip: string): Promise<string>;
+  refusalOf(ip: string): Promise<string | undefined>;
   /**
-   * Checks that `ip` belongs to a member's `device`. Returns a description of the mismatch, or an empty string if they match or `device` is
+   * Checks that `ip` belongs to a member's `device`. Returns a description of the mismatch, or undefined if they match or `device` is
    * empty. Call `refusalOf` first.
    */
-  mismatchOf(ip: string, device: string): string;
-  /** Says that the device at `ip` lacks the cluster's tag; empty if it has the tag, or needs none. Call `refusalOf` first. */
-  missingTagOf?(ip: string): string;
+  mismatchOf(ip: string, device: string): string | undefined;
+  /** Says that the device at `ip` lacks the cluster's tag; undefined if it has the tag, or needs none. Call `refusalOf` first. */
+  missingTagOf?(ip: string): string | undefined;
 }
 
 /** The gate for agents that do not use a tailnet. It accepts every address. */
 const openGate: PeerGate = {
   device: '',
-  refusalOf: async () => '',
-  mismatchOf: () => '',
+  refusalOf: async () => undefined,
+  mismatchOf: () => undefined,
 };
 
 export interface MemberDirectory {
@@ -102,15 +102,16 @@ export class KnownMembers {
   async beforeDial(address: string, id = ''): Promise<void> {
     const host = hostOf(address);
     // Skip the device check for a host name, because its IP address is only known after dialling. The handshake still checks the key.
-    const refusal = (await this.gate.refusalOf(host)) || (isIP(host) ? this.mismatchOf(address, id) : '');
-    if (refusal !== '') throw new ForeignDevice(refusal);
+    const refusal =
+      (await this.gate.refusalOf(host)) ?? (isIP(host) ? this.mismatchOf(address, id) : undefined);
+    if (refusal !== undefined) throw new ForeignDevice(refusal);
   }
 
-  /** Returns the reason for rejecting a request for the cluster key, or an empty string if the request is allowed. */
-  async refusalOfCaller(call: Caller): Promise<string> {
+  /** Returns the reason for rejecting a request for the cluster key, or undefined if the request is allowed. */
+  async refusalOfCaller(call: Caller): Promise<string | undefined> {
     // The tailnet may have changed since the connection was opened.
     const refusal = await this.gate.refusalOf(hostOf(call.getPeer()));
-    return refusal || this.mismatchOf(call.getPeer(), callerOf(call));
+    return refusal ?? this.mismatchOf(call.getPeer(), callerOf(call));
   }
 
   /**
@@ -122,23 +123,27 @@ export class KnownMembers {
     const details = this.isAdmitted(callerOf(call))
       ? await this.refusalOfCaller(call)
       : 'only members of the cluster may send requests';
-    if (details !== '') throw { code: status.PERMISSION_DENIED, details };
+    if (details !== undefined) throw { code: status.PERMISSION_DENIED, details };
   }
 
   /**
-   * Checks that the device at `address` belongs to the node `id`. Returns a description of the mismatch, or an empty string if there is
+   * Checks that the device at `address` belongs to the node `id`. Returns a description of the mismatch, or undefined if there is
    * none.
    * @param address the IP address and port that responded, not the host name that was dialled
    * @param hello what the node sent in its Hello
    */
-  mismatchOf(address: string, id: string, hello?: { device?: string; record?: SignedClaim }): string {
+  mismatchOf(
+    address: string,
+    id: string,
+    hello?: { device?: string; record?: SignedClaim },
+  ): string | undefined {
     return this.gate.mismatchOf(hostOf(address), this.deviceOf(id, hello));
   }
 
-  /** The cluster key is enough only on a device with the tag. Any other needs a ticket. Returns the refusal, or an empty string. */
-  refusalOfUninvited(address: string, id: string): string {
-    if (!this.isMember || this.isAdmitted(id) || this.#directory.mayBeInvited(id)) return '';
-    const problem = this.gate.missingTagOf?.(hostOf(address)) ?? '';
+  /** The cluster key is enough only on a device with the tag. Any other needs a ticket. Returns the refusal, or undefined. */
+  refusalOfUninvited(address: string, id: string): string | undefined {
+    if (!this.isMember || this.isAdmitted(id) || this.#directory.mayBeInvited(id)) return undefined;
+    const problem = this.gate.missingTagOf?.(hostOf(address));
     return problem && `${problem}, and has used no ticket: run "clusterctl invite" on a member`;
   }
 

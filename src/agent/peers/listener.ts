@@ -23,7 +23,7 @@ interface ListenOptions {
   readonly credentials: NodeCredentials;
   readonly nowMs: () => number;
   /** Returns the reason for rejecting the device at an IP address, or an empty string if the device is allowed to connect. */
-  readonly refusalOf: (ip: string) => Promise<string>;
+  readonly refusalOf: (ip: string) => Promise<string | undefined>;
   /**
    * Called after a successful handshake. `limitedTo` is empty if the peer has the current key. Otherwise, it is the ID of the peer's old
    * key or ticket, and the peer is only allowed to fetch the current key.
@@ -68,7 +68,7 @@ export async function listen(address: string, options: ListenOptions): Promise<L
     const refusal = await options.refusalOf(source);
     // If the connection has closed, skip the handshake, which would time out and be reported as a failure.
     if (socket.destroyed) return;
-    if (refusal !== '') refuse('device', refusal);
+    if (refusal !== undefined) refuse('device', refusal);
     else if (!limit.admits(source)) socket.destroy();
     else await shakeHands(socket, options, refuse, () => strangers.delete(socket));
   };

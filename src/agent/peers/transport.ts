@@ -182,7 +182,7 @@ export class GrpcPeerTransport implements PeerTransport {
   async #probeTcp(address: string): Promise<TcpProbeOutcome> {
     // Check the device first, because the address could have been reassigned.
     const refusal = await this.#options.members.gate.refusalOf(hostOf(address));
-    return refusal === '' ? probeTcp(address) : 'silent';
+    return refusal === undefined ? probeTcp(address) : 'silent';
   }
 
   disconnect(id: string): void {
@@ -319,12 +319,12 @@ export class GrpcPeerTransport implements PeerTransport {
       return;
     }
     const uninvited = members.refusalOfUninvited(call.getPeer(), id);
-    if (uninvited !== '') {
+    if (uninvited !== undefined) {
       fail('device', uninvited);
       return;
     }
     let greeting: Greeting;
-    let mismatch: string;
+    let mismatch: string | undefined;
     try {
       greeting = greetingFrom(frame);
       mismatch = members.mismatchOf(call.getPeer(), id, greeting);
@@ -332,7 +332,7 @@ export class GrpcPeerTransport implements PeerTransport {
       fail('protocol', (error as Error).message);
       return;
     }
-    if (mismatch !== '') {
+    if (mismatch !== undefined) {
       fail('other-device', mismatch);
       return;
     }

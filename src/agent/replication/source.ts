@@ -43,16 +43,16 @@ export class StateSource {
   #watching: Promise<void> | undefined;
   /** Cache of files that do not need to be reread, keyed by version. */
   #known = new Map<string, StateFile>();
-  #problem = '';
+  #problem: string | undefined;
   #failingSinceMs = 0;
 
   constructor(options: SourceOptions) {
     this.#options = options;
   }
 
-  /** Why the folder has not been published for a while; empty if it has. A single read can fail because slurmctld is writing. */
-  get lastingProblem(): string {
-    return performance.now() - this.#failingSinceMs < problemLastsMs ? '' : this.#problem;
+  /** Why the folder has not been published for a while; undefined if it has. A single read can fail because slurmctld is writing. */
+  get lastingProblem(): string | undefined {
+    return performance.now() - this.#failingSinceMs < problemLastsMs ? undefined : this.#problem;
   }
 
   /** Starts watching the folder. Resolves after the folder has been read for the first time. */
@@ -95,7 +95,7 @@ export class StateSource {
       const restMs = Math.max(statePollMs, (performance.now() - startedMs) * stateRestShare);
       await sleep(restMs, undefined, { signal }).catch(() => {});
       idleMs += restMs;
-      if (isRecent || this.#problem !== '') continue;
+      if (isRecent || this.#problem !== undefined) continue;
       const waitedFromMs = performance.now();
       const scan = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, scanMs - idleMs)))]);
       // If the folder cannot be watched, this loop polls it.
@@ -122,12 +122,12 @@ export class StateSource {
         const generation = Math.max(atMs, (former?.generation ?? 0) + 1);
         await store.commit({ token, generation, atMs, files });
       }
-      this.#problem = '';
+      this.#problem = undefined;
       if (store.manifest) onManifest(store.manifest);
       return hasChanged;
     } catch (error) {
       const why = messageOf(error);
-      if (this.#problem === '') this.#failingSinceMs = performance.now();
+      if (this.#problem === undefined) this.#failingSinceMs = performance.now();
       if (why !== this.#problem) onProblem(why);
       this.#problem = why;
       return false;

@@ -73,8 +73,8 @@ export class StateCopies implements Copies {
     return this.#store.manifest;
   }
 
-  problem(): string {
-    return this.#source?.of.lastingProblem ?? '';
+  problem(): string | undefined {
+    return this.#source?.of.lastingProblem;
   }
 
   /** Like `newest`, but without the file list. If there is no copy, the token is 0. */

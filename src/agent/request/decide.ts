@@ -156,7 +156,7 @@ export function noLeader(agent: Agent): Refusal {
   const why = `the cluster has no leader: ${cause}`;
   return unavailable(
     'no-leader',
-    waitingFor === '' ? why : `this node has not joined a cluster yet: ${waitingFor}`,
+    waitingFor === undefined ? why : `this node has not joined a cluster yet: ${waitingFor}`,
   );
 }
 

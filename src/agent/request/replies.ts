@@ -14,7 +14,7 @@ import { reasonsOf } from '../../model/drains.ts';
 import type { Operation } from '../../model/operations.ts';
 import { sitesOf } from '../../model/sites.ts';
 import type { ClusterView } from '../../model/view.ts';
-import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
+import { upgradeStatus } from '../../operations/upgrade/status.ts';
 import type { Agent } from '../agent.ts';
 import { roleOf, tagsOf } from '../runtime/cluster-view.ts';
 
@@ -53,7 +53,7 @@ export function statusOf(agent: Agent): ClusterStatus {
     operationsFailed: standingFailures(state.operations, ({ node }) => node).length,
     decisionsDue: agent.decisionsDue(),
     upgrade: upgradeStatus(agent.view(), options.controllers) ?? null,
-    waitingFor: agent.consensus.waitingFor,
+    waitingFor: agent.consensus.waitingFor ?? '',
     otherClusters: agent
       .otherClusters()
       .map(record => agent.nameOf(record.id))

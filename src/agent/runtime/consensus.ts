@@ -33,7 +33,7 @@ export class Consensus {
   leadership: Leadership;
   appliedIndex: number;
   /** Operator-facing explanation of why this node has not joined a cluster yet. */
-  waitingText = '';
+  waitingText: string | undefined;
   readonly #core: Election;
   readonly #queue: WorkQueue<ElectionInput>;
   readonly #environment: Pick<Environment, 'setTimer'>;
@@ -55,8 +55,8 @@ export class Consensus {
   get leads(): boolean {
     return this.#core.raft.ready;
   }
-  get waitingFor(): string {
-    return this.state.clusterId === '' ? this.waitingText : '';
+  get waitingFor(): string | undefined {
+    return this.state.clusterId === '' ? this.waitingText : undefined;
   }
   /** Indexes of the last log entry and of the last entry applied to the cluster state. */
   get logIndexes(): { readonly last: number; readonly applied: number } {

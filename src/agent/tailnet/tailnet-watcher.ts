@@ -85,7 +85,7 @@ export class TailnetWatcher implements PeerGate {
     this.#cancelPoll();
   }
 
-  async refusalOf(ip: string): Promise<string> {
+  async refusalOf(ip: string): Promise<string | undefined> {
     // An operator may have configured a host name. Resolve it and check each of its addresses.
     if (isIP(ip) === 0) return this.#refusalOfName(ip);
     let found: WhoIs | undefined;
@@ -98,33 +98,33 @@ export class TailnetWatcher implements PeerGate {
     if (!found) return `${ip} is not a device in this tailnet`;
     return found.isShared && this.#options.requireTag
       ? `the device ${found.name} at ${ip} belongs to another tailnet`
-      : '';
+      : undefined;
   }
 
-  missingTagOf(ip: string): string {
+  missingTagOf(ip: string): string | undefined {
     const { tag, requireTag } = this.#options;
     const found = this.#whois.get(ip)?.found;
     return !requireTag || found?.tags.includes(tag)
-      ? ''
+      ? undefined
       : `the device ${found?.name ?? ''} at ${ip} is not tagged ${tag}`;
   }
 
-  async #refusalOfName(name: string): Promise<string> {
+  async #refusalOfName(name: string): Promise<string | undefined> {
     try {
       const addresses = await lookup(name, { all: true });
       const refusals = await Promise.all(addresses.map(({ address }) => this.refusalOf(address)));
-      return refusals.find(each => each !== '') ?? '';
+      return refusals.find(each => each !== undefined);
     } catch (error) {
       return `cannot resolve host name ${name} (${(error as NodeJS.ErrnoException).code})`;
     }
   }
 
-  mismatchOf(ip: string, device: string): string {
+  mismatchOf(ip: string, device: string): string | undefined {
     const known = this.#whois.get(ip);
     // There may be no cached lookup if a host name has just started resolving to a different address.
     if (!known) return `tailscaled has not identified ${ip} yet`;
     const { found } = known;
-    if (device === '' || !found || found.stableId === device) return '';
+    if (device === '' || !found || found.stableId === device) return undefined;
     // Drop the cached lookup, because the address may have moved to another device.
     this.#whois.delete(ip);
     return `the member uses the tailnet device ${device}, but ${ip} belongs to ${found.stableId} (${found.name})`;

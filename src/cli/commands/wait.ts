@@ -81,7 +81,7 @@ const conditions: ReadonlyMap<string, Condition> = new Map([
 async function isLeaderKnown(client: AdminClient): Promise<Finding> {
   const [{ id }, reply] = await Promise.all([client.getStatus(), client.getLeader()]);
   const fault = leaderFault(reply, id);
-  return { isMet: fault === '', detail: fault || `${reply.name}, term ${reply.term}` };
+  return { isMet: fault === undefined, detail: fault || `${reply.name}, term ${reply.term}` };
 }
 
 /** Checks that exactly `count` members are alive. The match is exact so that a script can also wait for members to leave. */

@@ -83,7 +83,7 @@ export function backupsController(parts: Parts) {
     settings: settingsValidator,
     capabilities: async host =>
       (await host.which('restic')) || (await sizeOf(host, privateRestic)) > 0 ? ['restic'] : [],
-    withdraw: host => endTasks(host).then(() => ''),
+    withdraw: host => endTasks(host).then(() => undefined),
     requests: {
       ...restoreRequests(viewAt),
       'backup.save': async (host, request) => runner.save(host, await viewAt(host, request.version), request),
@@ -108,8 +108,8 @@ export const settingsValidator: SettingsValidator = {
     const member = after.member || (repository.startsWith('/') ? usual : '');
     const isNew = repository !== '' && repository !== before.repository && !context?.isRestored;
     if (isNew && context?.storage === 'none') return { refused: notShared, path: ['repository'] };
-    const problem = isNew && member === view.self.name ? await targetProblem(host, repository) : '';
-    if (problem !== '') return { refused: problem, path: ['repository'] };
+    const problem = isNew && member === view.self.name ? await targetProblem(host, repository) : undefined;
+    if (problem !== undefined) return { refused: problem, path: ['repository'] };
     const hasRestic = view.nodes.some(({ capabilities }) => capabilities.includes('restic'));
     if (isNew && !hasRestic && !context?.packages.includes('restic'))
       return { refused: 'no member has restic: add it to "packages"', path: ['repository'] };

@@ -59,7 +59,7 @@ export async function repositoryOf(host: Host, view: ClusterView): Promise<Repos
   const problem = await targetProblem(host, address);
   if (password === '')
     throw new Error('the password is missing: run "clusterctl backup set" with --password-file');
-  if (problem !== '') throw new Error(problem);
+  if (problem !== undefined) throw new Error(problem);
   return { address, password, environment: secretOf(view, 'environment'), sshKey: secretOf(view, 'sshKey') };
 }
 

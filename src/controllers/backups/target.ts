@@ -33,9 +33,9 @@ async function plannedMountPoints(host: Host): Promise<readonly string[]> {
   ];
 }
 
-/** Says why the repository must not be used now; empty if it may. */
-export async function targetProblem(host: Host, repository: string): Promise<string> {
-  if (!repository.startsWith('/')) return '';
+/** Says why the repository must not be used now; undefined if it may. */
+export async function targetProblem(host: Host, repository: string): Promise<string | undefined> {
+  if (!repository.startsWith('/')) return undefined;
   const resolve = async (path: string) => {
     const output = await tryRun(host, 'realpath', ['-m', '--', path], { timeoutMs: commandTimeoutMs });
     return output?.trimEnd();
@@ -52,5 +52,5 @@ export async function targetProblem(host: Host, repository: string): Promise<str
       ([, { uid, mode, isLink }]) =>
         (uid >= firstUserId && uid !== nobodyId) || (!isLink && (mode & 0o002) !== 0),
     ) ?? [];
-  return open === undefined ? '' : `users can change ${open}: give it to root`;
+  return open === undefined ? undefined : `users can change ${open}: give it to root`;
 }

@@ -30,11 +30,11 @@ export function firewallController({ ports }: Pick<Context, 'ports'>) {
   return {
     name: service,
     settings,
-    async withdraw(host) {
+    async withdraw(host): Promise<string | undefined> {
       await removeTable(host);
       await releasePorts(host);
       await keepUfw(host, []);
-      return '';
+      return undefined;
     },
     roleGroups: [group],
   } satisfies Controller;

@@ -11,10 +11,10 @@ export interface HealthCheck {
    */
   readonly effect: 'drain' | 'block' | 'warn';
   /**
-   * Resolves with the problem and its fix; empty if the check passes or does not apply. The same problem must produce the same text. A
+   * Resolves with the problem and its fix; undefined if the check passes or does not apply. The same problem must produce the same text. A
    * rejection counts as a failure. Must end within half a minute.
    */
-  run(host: Host, view: ClusterView): Promise<string>;
+  run(host: Host, view: ClusterView): Promise<string | undefined>;
   /** Makes the present state the normal one. Called when an operator resumes the member while the check fails. */
   accept?(host: Host): Promise<void>;
 }

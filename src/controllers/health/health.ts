@@ -51,12 +51,12 @@ export function healthController({
     name: service,
 
     decide: decideHealth,
-    withdraw: host => endUpkeep(host).then(() => ''),
+    withdraw: host => endUpkeep(host).then(() => undefined),
     resume: host => runner.overrule(host),
     requests: {
       ...connectRequest(currentView),
       'health.acceptGpus': async host => acceptGpus(host, await currentView(), dataDir),
     },
-    roleGroups: [onMember(runner, { isRestless: () => runner.isRestless() }), onMember(upkeep, upkeep)],
+    roleGroups: [onMember(runner, { needsPassSoon: () => runner.needsPassSoon() }), onMember(upkeep, upkeep)],
   } satisfies Controller;
 }

@@ -17,7 +17,9 @@ const failuresNeeded = 3;
 const successesNeeded = 2;
 
 interface Result {
-  /** The verdict: the lasting problem, or empty. Undefined until the check has passed once, or failed often enough. */
+  /** `unknown` until the check has passed once, or failed often enough. */
+  verdict: 'unknown' | 'passing' | 'failing';
+  /** The lasting problem, while the verdict is `failing`. */
   problem: string | undefined;
   /** Number of results in a row that contradict the verdict. */
   against: number;
@@ -36,7 +38,7 @@ export class CheckRunner implements RoleGroup {
     this.#checksOn = checksOn;
   }
 
-  isRestless(): boolean {
+  needsPassSoon(): boolean {
     return this.#results.values().some(({ against }) => against > 0);
   }
 
@@ -44,9 +46,15 @@ export class CheckRunner implements RoleGroup {
     const drainId = view.nodes.find(({ id }) => id === view.self.id)?.drain?.id;
     const isNewDrain = drainId !== undefined && drainId !== this.#drainId;
     this.#drainId = drainId;
-    const fresh = { problem: undefined, against: 0, atMs: Number.NEGATIVE_INFINITY, isOverruled: false };
     // A script that is added later must not make the whole member look as if it were starting.
-    const added = this.#results.size === 0 ? fresh : { ...fresh, problem: '' };
+    const verdict = this.#results.size === 0 ? 'unknown' : 'passing';
+    const added: Result = {
+      verdict,
+      problem: undefined,
+      against: 0,
+      atMs: Number.NEGATIVE_INFINITY,
+      isOverruled: false,
+    };
     const checks = await this.#checksOn(host);
     this.#results = new Map(
       checks.map(check => [check.name, { ...(this.#results.get(check.name) ?? added), check }]),
@@ -61,7 +69,7 @@ export class CheckRunner implements RoleGroup {
   /** Stops the checks that are failing now from draining this member, until they have passed again. */
   async overrule(host: Host): Promise<void> {
     for (const result of this.#results.values()) {
-      if (!result.problem) continue;
+      if (result.verdict !== 'failing') continue;
       result.isOverruled = true;
       await result.check.accept?.(host);
     }
@@ -70,12 +78,11 @@ export class CheckRunner implements RoleGroup {
   #report(isDrained: boolean): ServiceReport {
     const results = [...this.#results.values()];
     const report = { service, role: checksRole, token: 0, step: '', reason: '' };
-    const failing = results.filter(({ problem }) => problem);
+    const failing = results.filter(({ verdict }) => verdict === 'failing');
     const draining = failing.filter(({ check, isOverruled }) => check.effect !== 'warn' && !isOverruled);
     // A drained member is resumed on the strength of this report, so it must not pass while a result is in doubt.
-    const open = results.find(
-      ({ problem, against }) => problem === undefined || (isDrained && !problem && against > 0),
-    );
+    const isInDoubt = ({ verdict, against }: Result) => verdict === 'passing' && against > 0;
+    const open = results.find(each => each.verdict === 'unknown' || (isDrained && isInDoubt(each)));
     if (open && draining.length === 0)
       return { ...report, state: 'starting', detail: `running the check "${open.check.name}"` };
     if (failing.length === 0)
@@ -95,18 +102,22 @@ export class CheckRunner implements RoleGroup {
   }
 }
 
-function isDue({ problem, against, atMs }: Result, nowMs: number): boolean {
-  const kind = against > 0 ? 'doubtful' : problem ? 'failing' : 'passing';
+function isDue({ verdict, against, atMs }: Result, nowMs: number): boolean {
+  const settled = verdict === 'failing' ? 'failing' : 'passing';
+  const kind = against > 0 ? 'doubtful' : settled;
   // Passes are not exactly on time.
   return nowMs - atMs >= 0.9 * intervalMs[kind];
 }
 
-function record(result: Result, problem: string, nowMs: number): void {
-  const agrees = problem === '' ? !result.problem : Boolean(result.problem);
+function record(result: Result, problem: string | undefined, nowMs: number): void {
+  const hasFailed = problem !== undefined;
+  const agrees = hasFailed === (result.verdict === 'failing');
   result.atMs = nowMs;
   result.against = agrees ? 0 : result.against + 1;
-  if (!agrees && result.against < (problem === '' ? successesNeeded : failuresNeeded)) return;
+  const needed = hasFailed ? failuresNeeded : successesNeeded;
+  if (!agrees && result.against < needed) return;
+  result.verdict = hasFailed ? 'failing' : 'passing';
   result.problem = problem;
   result.against = 0;
-  result.isOverruled &&= problem !== '';
+  result.isOverruled &&= hasFailed;
 }

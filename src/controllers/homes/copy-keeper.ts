@@ -7,7 +7,7 @@ import { mountDisk } from '../../integrations/drbd/disk.ts';
 import { type DeviceState, hasLostDisk, isInSync } from '../../integrations/drbd/drbd.ts';
 import { Image } from '../../integrations/drbd/image.ts';
 import {
-  isServing,
+  isExporting,
   keepExports,
   prepareServer,
   startServer,
@@ -24,13 +24,13 @@ import {
 } from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
-import type { StorageChange } from '../../model/state/storage.ts';
+import type { Copy, StorageChange } from '../../model/state/storage.ts';
 import { isNear } from '../../model/time.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { type CopyFacts, type CopyStep, nextCopyStep } from './copy-plan.ts';
 import { needRoom } from './growth.ts';
-import { creatorOf, linkOf, type Subject } from './subject.ts';
+import { creatorOf, linkOf, type Replica } from './replica.ts';
 
 type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view'>;
 
@@ -64,157 +64,162 @@ export class CopyKeeper {
   }
 
   /** Runs the next step. Resolves with false if there was none. @throws Waiting, ServiceError */
-  async step(subject: Subject, hasServerFailed: boolean): Promise<boolean> {
-    const { host, view, slot, isServer } = subject;
+  async step(replica: Replica, hasServerFailed: boolean): Promise<boolean> {
+    const { host, view, resource, isServer } = replica;
     if (isServer) await keepExports(host, view.nodes.map(({ ip }) => ip).filter(isIpv4));
-    const facts = await observe(subject, hasServerFailed);
+    const facts = await observe(replica, hasServerFailed);
     let step = nextCopyStep(facts);
     // Without a leader, neither copy could serve afterwards.
-    if (step === 'hand-over' && !((await this.#parts.catchUp()) && this.#handovers.tryNow(view.nowMs)))
-      step = nextCopyStep({ ...facts, wantsHandover: false });
-    if (step === undefined || (step === 'connect' && !this.#connections[slot.number].tryNow(view.nowMs)))
-      return false;
+    if (step === 'hand-over') {
+      const mayHandOver = (await this.#parts.catchUp()) && this.#handovers.tryNow(view.nowMs);
+      if (!mayHandOver) step = nextCopyStep({ ...facts, wantsHandover: false });
+    }
+    if (step === undefined) return false;
+    if (step === 'connect' && !this.#connections[resource.number].tryNow(view.nowMs)) return false;
     if (['connect', 'serve'].includes(step) && !(await guardsStorage(host)))
       throw new Waiting('copy', 'waiting for the firewall');
-    await this.#run(step, subject, facts);
+    await this.#run(step, replica, facts);
     return true;
   }
 
   /** Renews the stamp, or takes a comparison one step further. Resolves with true if the log has changed. @throws Waiting, ServiceError */
-  async maintain(subject: Subject): Promise<boolean> {
-    const { host, view, volume, copy, slot, isServer } = subject;
+  async maintain(replica: Replica): Promise<boolean> {
+    const { host, view, volume, copy, resource, isServer } = replica;
     const isStampDue = !isNear(view.wallMs, copy.stamp, stampIntervalMs);
     if (isStampDue && (await this.#parts.catchUp())) {
-      await this.#stamp(subject);
+      await this.#stamp(replica);
       return true;
     }
-    const device = await slot.device.state();
+    const device = await resource.device.state();
     const isDue = !isNear(view.wallMs, volume.comparedAtMs, compareIntervalMs);
-    if (!isServer || !isDue || !volume.isStandbyCurrent || device?.connection !== 'Connected') return false;
-    if ((await slot.note())?.isComparing && !(await wasComparisonInterrupted(host, slot.device))) {
-      await this.#commit(subject, { kind: 'compared', atMs: Math.round(view.wallMs) });
-      await slot.remember({ isComparing: false });
+    const canCompare = isServer && volume.isStandbyCurrent && device?.connection === 'Connected';
+    if (!isDue || !canCompare) return false;
+    const note = await resource.note();
+    const hasCompared = note?.isComparing && !(await wasComparisonInterrupted(host, resource.device));
+    if (hasCompared) {
+      await this.#commit(replica, { kind: 'compared', atMs: Math.round(view.wallMs) });
+      await resource.remember({ isComparing: false });
       return true;
     }
     if (!this.#comparisons.tryNow(view.nowMs)) return false;
-    await slot.device.compare();
-    await slot.remember({ isComparing: true });
+    await resource.device.compare();
+    await resource.remember({ isComparing: true });
     return false;
   }
 
-  async #run(step: CopyStep, subject: Subject, { device, stamp }: CopyFacts): Promise<void> {
-    const { host, view, volume, copy, slot, image } = subject;
-    const link = linkOf(subject);
+  async #run(step: CopyStep, replica: Replica, { device, stamp }: CopyFacts): Promise<void> {
+    const { host, view, volume, copy, resource, image } = replica;
+    const link = linkOf(replica);
     switch (step) {
       case 'attach':
-        return await attach(subject).catch(async error => {
-          if (subject.isServer && canStandbyServe(view)) await this.#commit(subject, { kind: 'hand-over' });
+        return await attach(replica).catch(async error => {
+          if (replica.isServer && canStandbyServe(view)) await this.#commit(replica, { kind: 'hand-over' });
           throw error;
         });
       case 'stamp':
-        return await this.#stamp(subject);
+        return await this.#stamp(replica);
       case 'reset':
-        return await this.#reset(subject);
+        return await this.#reset(replica);
       case 'connect':
-        return link && (await slot.connect(link));
+        return link && (await resource.connect(link));
       case 'disconnect':
-        return await slot.disconnect();
+        return await resource.disconnect();
       case 'step-down':
         // Otherwise, the new server could suspend this device in the middle of the unmount.
-        await slot.disconnect();
-        return await slot.close();
+        await resource.disconnect();
+        return await resource.close();
       case 'close-failed':
-        await this.#commit(subject, { kind: 'confirm', isStandbyCurrent: false });
-        await slot.close();
-        throw this.#diskFailed(subject);
+        await this.#commit(replica, { kind: 'confirm', isStandbyCurrent: false });
+        await resource.close();
+        throw this.#diskFailed(replica);
       case 'promote':
-        await this.#confirm(subject, true);
-        return await slot.device.promote();
+        await this.#confirm(replica, true);
+        return await resource.device.promote();
       case 'promote-alone':
-        await this.#confirm(subject, false);
-        return await slot.device.promoteAlone(volume.isNew);
+        await this.#confirm(replica, false);
+        return await resource.device.promoteAlone(volume.isNew);
       case 'resume-alone':
         // Only an operator can depose a server whose standby is stale, so an interrupted resync needs no leader.
-        if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(subject, false);
+        if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(replica, false);
         // A handshake at this very moment would take the copies for equal.
-        await slot.disconnect();
-        return await slot.device.resume();
+        await resource.disconnect();
+        return await resource.device.resume();
       case 'record-current':
-        return await this.#confirm(subject, true);
+        return await this.#confirm(replica, true);
       case 'record-stale':
-        return await this.#confirm(subject, false).catch(async error => {
+        return await this.#confirm(replica, false).catch(async error => {
           // DRBD confirms writes while the standby has no disk, but not once it has no standby.
-          await slot.disconnect();
+          await resource.disconnect();
           throw error;
         });
       case 'record-formatted':
-        return await this.#commit(subject, { kind: 'formatted', atMs: Math.round(view.wallMs) });
+        return await this.#commit(replica, { kind: 'formatted', atMs: Math.round(view.wallMs) });
       case 'serve':
-        await prepareServer(host, slot.device.path, volume.name);
+        await prepareServer(host, resource.device.path, volume.name);
         return await startServer(host);
       case 'hand-over':
-        return await this.#handOver(subject);
+        return await this.#handOver(replica);
       case 'take-over':
         // From here on, the server confirms nothing, and no resync can begin.
-        await slot.disconnect();
-        if ((await slot.device.state())?.disk === 'UpToDate')
-          await this.#failOver(subject, 'did not respond');
+        await resource.disconnect();
+        if ((await resource.device.state())?.disk === 'UpToDate')
+          await this.#failOver(replica, 'did not respond');
         return;
       case 'resign':
-        await stopConfirming(subject, device);
+        await stopConfirming(replica, device);
         await this.#failOver(
-          subject,
+          replica,
           device && hasLostDisk(device) ? 'has lost its disk' : 'may lack writes',
         );
         return;
       case 'refuse':
-        await stopConfirming(subject, device);
+        await stopConfirming(replica, device);
         if (device && hasLostDisk(device)) throw lost(`the disk with ${image.data} has failed`);
         throw lost(`${image.data} is ${stamp === 'wrong' ? 'an earlier image of the copy' : 'incomplete'}`);
     }
   }
 
-  async #stamp(subject: Subject): Promise<void> {
-    const { view, copy, slot, image } = subject;
+  async #stamp(replica: Replica): Promise<void> {
+    const { view, copy, resource, image } = replica;
     const stamp = Math.round(view.wallMs);
     // Each attempt leaves a file.
-    await this.#needLatest(subject);
+    await this.#needLatest(replica);
     await image.addStamp(stamp);
-    await this.#commit(subject, { kind: 'stamp', id: copy.id, stamp });
-    await slot.remember({ stamp });
+    await this.#commit(replica, { kind: 'stamp', id: copy.id, stamp });
+    await resource.remember({ stamp });
     await image.removeStampsExcept(stamp);
   }
 
-  async #reset(subject: Subject): Promise<void> {
-    const { view, slot, image } = subject;
-    await slot.disconnect();
-    await this.#needLatest(subject);
+  async #reset(replica: Replica): Promise<void> {
+    const { view, resource, image } = replica;
+    await resource.disconnect();
+    await this.#needLatest(replica);
     // Until then, an old copy is better than none.
     if (!isServed(view)) throw lost(`${image.data} is an earlier image of the copy`);
-    await slot.close();
+    await resource.close();
     await image.resetMetadata();
-    await this.#stamp(subject);
+    await this.#stamp(replica);
   }
 
-  async #handOver(subject: Subject): Promise<void> {
-    const { host, slot } = subject;
+  async #handOver(replica: Replica): Promise<void> {
+    const { host, resource } = replica;
     // The next server compares again. If this member serves later, it must not take that for the end of its own comparison.
-    await slot.remember({ isComparing: false });
+    await resource.remember({ isComparing: false });
     await stopServer(host);
-    await slot.device.demote();
+    await resource.device.demote();
     // A standby that has just died would leave nobody to serve.
-    if (!isInSync(await slot.device.state())) return;
-    await this.#commit(subject, { kind: 'hand-over' });
+    if (!isInSync(await resource.device.state())) return;
+    await this.#commit(replica, { kind: 'hand-over' });
     this.#handovers = new Backoff(60_000, 3_600_000);
   }
 
   /** @param why continues the name of the server */
-  async #failOver(subject: Subject, why: string): Promise<void> {
-    const { view, volume } = subject;
-    await this.#commit(subject, { kind: 'fail-over' });
-    const [from, to] = [volume.server, volume.standby].map(
-      each => memberAt(view, each)?.name ?? 'a removed member',
-    );
+  async #failOver(replica: Replica, why: string): Promise<void> {
+    const { view, volume } = replica;
+    await this.#commit(replica, { kind: 'fail-over' });
+    const nameOf = (copy: Copy | undefined) => memberAt(view, copy)?.name ?? 'a removed member';
+    const from = nameOf(volume.server);
+    const to = nameOf(volume.standby);
     this.#notify({
       key: `failover ${view.storage.version}`,
       event: 'home.failed-over',
@@ -223,37 +228,37 @@ export class CopyKeeper {
     });
   }
 
-  #diskFailed({ view, image }: Subject): ServiceError {
+  #diskFailed({ view, image }: Replica): ServiceError {
     const text = `the disk with ${image.data} has failed: see "journalctl --dmesg"`;
     const key = `disk ${view.self.id} ${Math.floor(view.wallMs / (24 * 3_600_000))}`;
     this.#notify({ key, event: 'home.copy-damaged', message: `${view.self.name}: ${text}`, fields: {} });
     return new ServiceError('copy-offline', text);
   }
 
-  async #confirm(subject: Subject, isStandbyCurrent: boolean): Promise<void> {
+  async #confirm(replica: Replica, isStandbyCurrent: boolean): Promise<void> {
     this.#aloneCopy = undefined;
-    await this.#commit(subject, { kind: 'confirm', isStandbyCurrent });
-    if (!isStandbyCurrent) this.#aloneCopy = subject.copy.id;
+    await this.#commit(replica, { kind: 'confirm', isStandbyCurrent });
+    if (!isStandbyCurrent) this.#aloneCopy = replica.copy.id;
   }
 
-  async #needLatest({ view }: Subject): Promise<void> {
+  async #needLatest({ view }: Replica): Promise<void> {
     if (!(await this.#parts.catchUp())) throw noLog();
     if ((await this.#parts.view()).storage.version !== view.storage.version) throw noLog();
   }
 
-  async #commit({ view }: Subject, change: StorageChange): Promise<void> {
+  async #commit({ view }: Replica, change: StorageChange): Promise<void> {
     if (!(await this.#parts.changeStorage(view.storage.version, change))) throw noLog();
   }
 }
 
-async function observe(subject: Subject, hasServerFailed: boolean): Promise<CopyFacts> {
-  const { host, view, volume, copy, slot, image, isServer } = subject;
-  const state = await slot.device.state();
-  const note = await slot.note();
-  const link = linkOf(subject);
+async function observe(replica: Replica, hasServerFailed: boolean): Promise<CopyFacts> {
+  const { host, view, volume, copy, resource, image, isServer } = replica;
+  const state = await resource.device.state();
+  const note = await resource.note();
+  const link = linkOf(replica);
   // A device is never used before its stamp. So if it has no disk then, an attach has not finished.
   const device = state && hasLostDisk(state) && note?.stamp === undefined ? undefined : state;
-  if (isInSync(device) && !note?.wasInSync) await slot.remember({ wasInSync: true });
+  if (isInSync(device) && !note?.wasInSync) await resource.remember({ wasInSync: true });
   const isRight = !device || [0, note?.stamp].includes(copy.stamp) || (await image.hasStamp(copy.stamp));
   const rightStamp = note?.stamp === undefined ? 'old' : 'fresh';
   return {
@@ -263,7 +268,7 @@ async function observe(subject: Subject, hasServerFailed: boolean): Promise<Copy
     stamp: isRight ? rightStamp : 'wrong',
     hasPeer: link !== undefined,
     hasRightPeer: link !== undefined && isDeepStrictEqual(note?.link, link),
-    isServing: await isServing(host),
+    isExporting: await isExporting(host),
     isStandbyProven: isStandbyProven(view),
     wantsHandover: isServer && wantsHandover(view),
     hasServerFailed,
@@ -271,12 +276,12 @@ async function observe(subject: Subject, hasServerFailed: boolean): Promise<Copy
 }
 
 /** DRBD would go on confirming writes that only the standby has. The device stays open, because it alone remembers that its disk has failed. */
-async function stopConfirming({ host }: Subject, device: DeviceState | undefined): Promise<void> {
+async function stopConfirming({ host }: Replica, device: DeviceState | undefined): Promise<void> {
   if (device?.isPrimary && !device.isSuspended) await stopServer(host);
 }
 
-async function attach({ host, view, volume, copy, isServer, slot, image }: Subject): Promise<void> {
-  await slot.close();
+async function attach({ host, view, volume, copy, isServer, resource, image }: Replica): Promise<void> {
+  await resource.close();
   await mountDisk(host, copy.disk);
   if (!(await image.exists())) {
     if (isServer && !volume.isNew) throw lost(`${image.folder} is missing`);
@@ -287,5 +292,5 @@ async function attach({ host, view, volume, copy, isServer, slot, image }: Subje
   }
   // DRBD refuses a peer that is smaller than the volume has become meanwhile.
   if (!isServer && (await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
-  await slot.attach(image);
+  await resource.attach(image);
 }

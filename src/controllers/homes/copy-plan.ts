@@ -16,7 +16,7 @@ export interface CopyFacts {
   readonly hasRightPeer: boolean;
   /** Whether the log names another copy, and its address is known. */
   readonly hasPeer: boolean;
-  readonly isServing: boolean;
+  readonly isExporting: boolean;
   /** Whether the standby has stayed attached since it was in sync, or has writes that the server's disk has missed. */
   readonly isStandbyProven: boolean;
   // These two decide only when something happens. The log decides whether it may.
@@ -94,7 +94,7 @@ function serverStep(facts: CopyFacts, device: DeviceState): CopyStep | undefined
 }
 
 function primaryStep(
-  { volume, isServing, wantsHandover }: CopyFacts,
+  { volume, isExporting, wantsHandover }: CopyFacts,
   device: DeviceState,
 ): CopyStep | undefined {
   if (device.isSuspended) return 'resume-alone';
@@ -104,5 +104,5 @@ function primaryStep(
     return device.outOfSyncKib > 0 ? 'disconnect' : 'record-current';
   if (!isInSync(device) && volume.isStandbyCurrent) return 'record-stale';
   if (wantsHandover && volume.isStandbyCurrent) return 'hand-over';
-  return isServing ? undefined : 'serve';
+  return isExporting ? undefined : 'serve';
 }

@@ -2,44 +2,42 @@
 import { Backoff } from '../../host/backoff.ts';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { isSolidState, mountDisk, mountedDisks, unmountDisk } from '../../integrations/drbd/disk.ts';
-import { type DeviceState, isInSync, silentDisk } from '../../integrations/drbd/drbd.ts';
-import { Image, imageFolder, imageGibMax, imagesOn, spareGib } from '../../integrations/drbd/image.ts';
-import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
+import { mountedDisks, unmountDisk } from '../../integrations/drbd/disk.ts';
+import { type DeviceState, silentDisk } from '../../integrations/drbd/drbd.ts';
+import { Image, imageFolder, imagesOn } from '../../integrations/drbd/image.ts';
 import {
   hasOwnExports,
-  isServing,
+  isExporting,
   prepareServer,
   runFolder,
   stopIdleServer,
   volumeFolder,
 } from '../../integrations/nfs/server.ts';
 import { isHere } from '../../model/drains.ts';
-import { copyRole, isIpv4, isOfStorage, serverRole, service, usesReplicas } from '../../model/home.ts';
+import { copyRole, isOfStorage, usesReplicas } from '../../model/home.ts';
 import {
   capacityGib,
-  isSamePlace,
   isStandbyExcused,
   memberAt,
   placeOn,
   replacedAfterMs,
   wantedSizeGib,
   wantsHandover,
-  whyNoCopy,
 } from '../../model/placement.ts';
-import type { RoleStatus, ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine, type ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import { oneLine, type ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
 import { everyCopyOf, isGivenUp } from '../../model/state/storage.ts';
-import { isLaptop } from '../../model/tags.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
+import { Waiting } from '../../reconcile/reconciler.ts';
 import { CopyKeeper } from './copy-keeper.ts';
+import { CopyOffer } from './copy-offer.ts';
+import { type CopyObservation, copyReport, type ReplicaState } from './copy-report.ts';
 import { grow } from './growth.ts';
-import { slotsOf } from './slot.ts';
-import { creatorOf, ownCopies, type Subject } from './subject.ts';
+import { creatorOf, ownReplicas, type Replica } from './replica.ts';
+import { resourcesOf } from './resource.ts';
 import { DiskWatch, ServerWatch } from './watches.ts';
 
 type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view' | 'record'>;
@@ -67,12 +65,9 @@ export class CopyRole implements RoleGroup {
   readonly #recorded = new WeakSet<ServiceRecord>();
   /** The first and the last failure of a standby that has not been current since. */
   #trouble: { readonly firstMs: number; readonly lastMs: number } | undefined;
-  #hardware: { obstacle: string; inputs: string; isSolidState?: boolean | undefined } = {
-    obstacle: '',
-    inputs: '',
-  };
+  readonly #offer = new CopyOffer();
   #hasCopy = false;
-  #isRestless = false;
+  #needsPassSoon = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -82,74 +77,93 @@ export class CopyRole implements RoleGroup {
 
   follows = (report: ServiceReport) => this.#hasCopy && isOfStorage(report);
   restMs = () => restMs;
-  isRestless = () => this.#isRestless;
+  needsPassSoon = () => this.#needsPassSoon;
 
   async watch(host: Host): Promise<string> {
     const view = await this.#parts.view();
     if (!view.storage.volume) return '';
-    const states = await Promise.all(slotsOf(host).map(({ device }) => device.state()));
+    const states = await Promise.all(resourcesOf(host).map(({ device }) => device.state()));
     for (const [at, disk] of this.#disks.entries()) disk.look(states[at], view.nowMs);
     const server = memberAt(view, view.storage.volume.server);
-    const wishes = this.#hasCopy && [
-      server && isHere(server),
-      this.#disks.map(({ isQuiet, isHanging }) => [isQuiet, isHanging]),
-      await wantedGib(host, view),
-      wantsHandover(view),
-      isStandbyExcused(view),
-    ];
-    return JSON.stringify([
-      states.map(withoutCounters),
+    const wishes = this.#hasCopy && {
+      isServerHere: server && isHere(server),
+      disks: this.#disks.map(({ isQuiet, isHanging }) => ({ isQuiet, isHanging })),
+      wantedGib: await wantedGib(host, view),
+      wantsHandover: wantsHandover(view),
+      isStandbyExcused: isStandbyExcused(view),
+    };
+    return JSON.stringify({
+      devices: states.map(withoutCounters),
       wishes,
-      await isServing(host),
-      await hasOwnExports(host),
-    ]);
+      isExporting: await isExporting(host),
+      hasOwnExports: await hasOwnExports(host),
+    });
   }
 
   async pass(host: Host, first: ClusterView): Promise<readonly ServiceReport[]> {
-    if (!usesReplicas(first) && first.storage.version === 0) return [];
+    const hasEverHadCopies = usesReplicas(first) || first.storage.version > 0;
+    if (!hasEverHadCopies) return [];
     await host.ensureFolder(runFolder, { mode: 0o700 });
+    const { view, waiting } = await this.#runSteps(host, first);
+    const replicas = ownReplicas(host, view);
+    this.#hasCopy = replicas.length > 0;
+    if (replicas.every(({ isServer }) => isServer)) this.#server.reset();
+    const isUnconnected = await lacksPeer(view, replicas);
+    this.#needsPassSoon = this.#server.isInDoubt || isUnconnected;
+    if (!waiting) {
+      const kept = await tidyUp(host, view, replicas);
+      for (const folder of kept) this.#noteKept(view, folder);
+      await this.#recordEvents();
+    }
+    if (!usesReplicas(view) && !this.#hasCopy) return [];
+    const report = copyReport(view, await this.#observe(host, view, replicas));
+    if (report.reason === 'copies-differ') this.#noteDifference(view, report.detail);
+    if (waiting) return [{ ...report, state: 'starting', detail: oneLine(waiting.message) }];
+    return [{ ...report, detail: oneLine(report.detail) }];
+  }
+
+  /** Runs steps until none is left, or one must wait. A step can change the log, so this also resolves with the latest view. */
+  async #runSteps(host: Host, first: ClusterView): Promise<{ view: ClusterView; waiting?: Waiting }> {
     for (const failure of this.#failures.values()) failure.isDue = failure.attempts.tryNow(first.nowMs);
     let view = first;
-    let waiting: Waiting | undefined;
     try {
-      for (let count = 0; count < stepsMax && (await this.#step(host, view)); count++)
+      for (let count = 0; count < stepsMax; count++) {
+        const hasActed = await this.#step(host, view);
+        if (!hasActed) break;
         view = await this.#parts.view();
+      }
+      return { view };
     } catch (error) {
-      if (!(error instanceof Waiting)) throw error;
-      waiting = error;
+      if (error instanceof Waiting) return { view, waiting: error };
+      throw error;
     }
-    const copies = ownCopies(host, view);
-    this.#hasCopy = copies.length > 0;
-    const states = await Promise.all(copies.map(({ slot }) => slot.device.state()));
-    if (copies.every(({ isServer }) => isServer)) this.#server.reset();
-    const awaitsPeer = Boolean(view.storage.volume?.standby) && !isStandbyExcused(view);
-    this.#isRestless =
-      this.#server.isInDoubt || (awaitsPeer && states.some(each => each?.connection === 'StandAlone'));
-    if (!waiting) for (const folder of await tidyUp(host, view, copies)) this.#noteKept(view, folder);
-    if (!waiting) await this.#recordEvents();
-    if (!usesReplicas(view) && !this.#hasCopy) return [];
-    const report = await this.#report(host, view, copies);
-    return [
-      {
-        ...report,
-        ...(waiting && { state: 'starting' }),
-        detail: oneLine(waiting?.message ?? report.detail),
-      },
-    ];
   }
 
   /** Resolves with false if nothing is left to do now. @throws Waiting */
   async #step(host: Host, view: ClusterView): Promise<boolean> {
     await refuseOldView(host, view);
-    const copies = ownCopies(host, view);
-    for (const slot of slotsOf(host)) {
-      const folder = (await slot.note())?.folder;
-      if (folder === undefined || copies.some(({ image }) => image.folder === folder)) continue;
-      await slot.close();
-      if (!view.storage.volume) this.#noteKept(view, folder);
+    const replicas = ownReplicas(host, view);
+    for (const resource of resourcesOf(host)) {
+      const note = await resource.note();
+      const isGivenAway = note && !replicas.some(({ image }) => image.folder === note.folder);
+      if (!isGivenAway) continue;
+      await resource.close();
+      if (!view.storage.volume) this.#noteKept(view, note.folder);
     }
-    for (const subject of copies) if (await this.#stepOf(subject)) return true;
+    for (const replica of replicas) {
+      const hasActed = await this.#stepOf(replica);
+      if (hasActed) return true;
+    }
     return false;
+  }
+
+  #noteDifference({ storage }: ClusterView, message: string): void {
+    this.#notify({
+      key: `differ ${storage.volume?.comparedAtMs}`,
+      event: 'home.copy-damaged',
+      message,
+      fields: {},
+    });
   }
 
   #noteKept({ self }: ClusterView, folder: string): void {
@@ -163,148 +177,93 @@ export class CopyRole implements RoleGroup {
 
   async #recordEvents(): Promise<void> {
     const due = [...this.#events.values()].filter(each => !this.#recorded.has(each));
-    if (due.length > 0 && (await this.#parts.record(due))) for (const each of due) this.#recorded.add(each);
+    if (due.length === 0) return;
+    const isRecorded = await this.#parts.record(due);
+    if (isRecorded) for (const each of due) this.#recorded.add(each);
   }
 
-  async #stepOf(subject: Subject): Promise<boolean> {
-    const { view, volume, copy, slot, isServer } = subject;
+  async #stepOf(replica: Replica): Promise<boolean> {
+    const { view, volume, copy, resource, isServer } = replica;
     const failure = this.#failures.get(copy.id);
-    const disk = this.#disks[slot.number];
-    const device = await slot.device.state();
+    const disk = this.#disks[resource.number];
+    const device = await resource.device.state();
     disk.look(device, view.nowMs);
     // All programs wait for a suspended device.
     const isUrgent = isServer && device?.isSuspended === true;
     const mustWait = failure?.isDue === false && !isUrgent;
-    if (mustWait && !(device && failure.error.reason === 'copy-no-room')) return false;
+    // A copy that only cannot grow must still follow the log.
+    const onlyLacksRoom = device !== undefined && failure?.error.reason === 'copy-no-room';
+    if (mustWait && !onlyLacksRoom) return false;
     try {
       // Any command would hang too. If this is the server, the standby takes over.
       if (disk.isHanging && !isUrgent) throw silentDisk();
-      const hasServerFailed = !isServer && (await this.#server.hasFailed(subject, device, disk.isQuiet));
+      const hasServerFailed = !isServer && (await this.#server.hasFailed(replica, device, disk.isQuiet));
       // If the log refuses, the standby connects again.
       if (hasServerFailed) this.#server.reset();
-      if (await this.#keeper.step(subject, hasServerFailed)) return true;
+      if (await this.#keeper.step(replica, hasServerFailed)) return true;
       if (mustWait) return false;
-      if ((await this.#keeper.maintain(subject)) || (await grow(subject))) return true;
+      if (await this.#keeper.maintain(replica)) return true;
+      if (await grow(replica)) return true;
       this.#failures.delete(copy.id);
       if (volume.isStandbyCurrent) this.#trouble = undefined;
     } catch (error) {
       if (error instanceof Waiting) throw error;
-      const cause = serviceErrorFrom(error);
-      this.#failures.set(copy.id, { attempts: this.#attempts[slot.number], isDue: false, error: cause });
-      if (!isServer && !volume.isStandbyCurrent && !['copy-no-room', 'copy-lost'].includes(cause.reason))
-        this.#trouble = { firstMs: this.#trouble?.firstMs ?? view.nowMs, lastMs: view.nowMs };
+      this.#noteFailure(replica, serviceErrorFrom(error));
     }
     return false;
   }
 
-  /** Whether this member's standby has kept failing, so that another member should get the copy. */
-  #isBroken(nowMs: number): boolean {
-    if (nowMs - (this.#trouble?.lastMs ?? nowMs) > brokenMs) this.#trouble = undefined;
+  #noteFailure({ view, volume, copy, resource, isServer }: Replica, error: ServiceError): void {
+    this.#failures.set(copy.id, { attempts: this.#attempts[resource.number], isDue: false, error });
+    const isStaleStandby = !isServer && !volume.isStandbyCurrent;
+    const mayBeDisk = !['copy-no-room', 'copy-lost'].includes(error.reason);
+    if (isStaleStandby && mayBeDisk)
+      this.#trouble = { firstMs: this.#trouble?.firstMs ?? view.nowMs, lastMs: view.nowMs };
+  }
+
+  #isDiskBroken(nowMs: number): boolean {
+    if (this.#trouble && nowMs - this.#trouble.lastMs > brokenMs) this.#trouble = undefined;
     return this.#trouble !== undefined && this.#trouble.lastMs - this.#trouble.firstMs >= replacedAfterMs;
   }
 
-  async #report(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<ServiceReport> {
-    const errorOf = ({ copy }: Subject) => this.#failures.get(copy.id)?.error;
-    const server = copies.find(({ isServer }) => isServer);
-    const error = copies.map(errorOf).find(Boolean);
-    // A copy that cannot grow still works.
-    const lacksRoom = (each: Subject) => errorOf(each)?.reason === 'copy-no-room';
-    // A full system disk is no obstacle for a disk that was added since.
-    const isStuck = (each: Subject) =>
-      !each.isServer && lacksRoom(each) && isSamePlace(each.copy, placeOn(view, view.self.id));
-    const working = copies.filter(
-      each => !errorOf(each) || ((each.isServer || each.volume.isStandbyCurrent) && lacksRoom(each)),
-    );
-    const status: RoleStatus = {
-      ...(await this.#offer(host, view, copies)),
-      ...(await findingsOf(copies)),
-      ...(this.#isBroken(view.nowMs) && {
-        obstacle: 'has a disk that keeps failing: see "journalctl --dmesg"',
-      }),
-      ...(error && copies.some(isStuck) && { obstacle: error.message }),
-      workingCopies: working.map(({ copy }) => copy.id),
-      ...(server &&
-        (await isServing(host)) && { servedCopy: server.copy.id, wantedGib: await wantedGib(host, view) }),
-    };
-    const report = { ...readyReport(service, server ? serverRole : copyRole), status };
-    if (error) {
-      const state = copies.some(lacksRoom) ? 'ready' : 'failing';
-      // With another DRBD, for one, the error itself says little.
-      const cause = this.#hardware.obstacle && `this machine ${this.#hardware.obstacle}; `;
-      return { ...report, state, reason: error.reason, detail: oneLine(`${cause}${error.message}`) };
-    }
-    if (server && status.differingKib) {
-      const message = `the copies of the shared folders differ in ${status.differingKib} KiB: run "clusterctl home verify"`;
-      this.#notify({
-        key: `differ ${server.volume.comparedAtMs}`,
-        event: 'home.copy-damaged',
-        message,
-        fields: {},
-      });
-      return { ...report, reason: 'copies-differ', detail: message };
-    }
-    if (server) return { ...report, ...(await serverText(server)) };
-    if (copies.length === 0) return { ...report, state: 'absent', detail: status.obstacle ?? '' };
+  async #observe(host: Host, view: ClusterView, replicas: readonly Replica[]): Promise<CopyObservation> {
+    const offer = await this.#offer.observe(host, view, replicas);
+    const states = await Promise.all(replicas.map(each => this.#stateOf(each)));
+    const exports = replicas.some(({ isServer }) => isServer) && (await isExporting(host));
     return {
-      ...report,
-      detail: view.storage.volume?.isStandbyCurrent ? 'has the second copy' : 'is catching up',
+      replicas: states,
+      offer,
+      softwareObstacle: this.#offer.softwareObstacle,
+      isDiskBroken: this.#isDiskBroken(view.nowMs),
+      wantedGib: exports ? await wantedGib(host, view) : undefined,
     };
   }
 
-  /** What the leader must know in order to place a copy here, or to let it grow. */
-  async #offer(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<RoleStatus> {
-    const { disk } = placeOn(view, view.self.id);
-    const sizeGib = (await copies.at(-1)?.image.sizeGib()) ?? 0;
-    // Looking for modules starts a unit, so do it only when the answer may have changed, and every ten minutes.
-    const inputs = `${disk} ${await host.versionOf('/var/lib/dpkg/status')} ${await hasOwnExports(host)} ${Math.floor(view.nowMs / 600_000)}`;
-    const diskObstacle = await mountDisk(host, disk).then(
-      () => (disk === '' ? systemDiskObstacle(host) : ''),
-      messageOf,
-    );
-    if (inputs !== this.#hardware.inputs)
-      this.#hardware = {
-        obstacle: await softwareObstacle(host),
-        isSolidState: await isSolidState(host, disk),
-        inputs,
-      };
-    const obstacle =
-      this.#hardware.obstacle ||
-      (isIpv4(view.self.ip) ? '' : 'has no IPv4 address in the cluster') ||
-      diskObstacle;
-    if (obstacle) return { obstacle: oneLine(obstacle), sizeGib };
-    const ownGib = (await copies.find(({ copy }) => copy.disk === disk)?.image.sizeGib()) ?? 0;
-    const spare = await spareGib(host, disk);
-    // Rounded down to two digits, so that the report rarely changes.
-    const unit = 10 ** Math.max(0, String(spare).length - 2);
-    const capacity = Math.min(imageGibMax, ownGib + spare - (spare % unit));
-    return { disk, sizeGib, capacityGib: capacity, isSolidState: this.#hardware.isSolidState };
+  async #stateOf({ volume, copy, isServer, resource }: Replica): Promise<ReplicaState> {
+    const device = await resource.device.state();
+    const note = await resource.note();
+    const error = this.#failures.get(copy.id)?.error;
+    return { volume, copy, isServer, device, wasInSync: note?.wasInSync === true, error };
   }
+}
+
+/** Whether a device should be connected to the other copy, and is not even trying. */
+async function lacksPeer(view: ClusterView, replicas: readonly Replica[]): Promise<boolean> {
+  if (!view.storage.volume?.standby || isStandbyExcused(view)) return false;
+  const states = await Promise.all(replicas.map(({ resource }) => resource.device.state()));
+  return states.some(each => each?.connection === 'StandAlone');
 }
 
 /** The counters change all the time, and need no pass. */
 const withoutCounters = (state: DeviceState | undefined) =>
   state && { ...state, isBusy: false, transferredKib: 0, outOfSyncKib: Math.sign(state.outOfSyncKib) };
 
-/** What only the kernel of this member knows about the copies. */
-async function findingsOf(copies: readonly Subject[]): Promise<RoleStatus> {
-  const findings = copies.map(async ({ copy, slot, isServer }): Promise<RoleStatus> => {
-    const device = await slot.device.state();
-    if (device?.disk !== 'UpToDate') return {};
-    const { comparedPercent, outOfSyncKib } = device;
-    if (!isServer) return outOfSyncKib > 0 || (await slot.note())?.wasInSync ? { provenCopy: copy.id } : {};
-    return {
-      ...(comparedPercent !== undefined && { comparedPercent }),
-      ...(isInSync(device) && outOfSyncKib > 0 && { differingKib: outOfSyncKib }),
-    };
-  });
-  return Object.assign({}, ...(await Promise.all(findings)));
-}
-
 /** An agent that has just started may not have applied all entries on which the last one has acted. @throws Waiting */
 async function refuseOldView(host: Host, { clusterId, storage }: ClusterView): Promise<void> {
   const saved = await textOrEmpty(host, versionFile);
   const present = `${clusterId} ${storage.version}`;
-  if (saved.startsWith(`${clusterId} `) && Number(saved.split(' ')[1]) > storage.version)
+  const [savedCluster, savedVersion] = saved.split(' ');
+  if (savedCluster === clusterId && Number(savedVersion) > storage.version)
     throw new Waiting('copy', 'waiting for the latest state of the cluster');
   if (saved !== present) await host.writeFile(versionFile, present, { mode: 0o600, isVolatile: true });
 }
@@ -317,47 +276,36 @@ async function wantedGib(host: Host, view: ClusterView): Promise<number> {
   return wantedSizeGib(sizeGib, (size.bytes - freeBytes) / 2 ** 30, capacityGib(view));
 }
 
-/** Warns while the files have only one current copy, unless the cluster has only one machine that stays. */
-async function serverText({
-  view,
-  volume,
-  slot,
-}: Subject): Promise<Pick<ServiceReport, 'reason' | 'detail'>> {
-  const standby = memberAt(view, volume.standby);
-  const others = view.nodes.filter(each => each.id !== view.self.id && !isLaptop(each));
-  if (volume.isStandbyCurrent || (!standby && others.length === 0))
-    return { reason: '', detail: `serves ${volume.sizeGib} GiB, which can grow to ${capacityGib(view)} GiB` };
-  const { syncedPercent } = (await slot.device.state()) ?? {};
-  const unconnected = isStandbyExcused(view) ? 'is drained' : 'is not connected yet';
-  const progress = syncedPercent === undefined ? unconnected : `has copied ${syncedPercent} %`;
-  const why = standby
-    ? `${standby.name} ${isHere(standby) ? progress : 'is offline: start it, or remove it'}`
-    : others.map(each => `${each.name} ${whyNoCopy(view, each) || 'is about to get one'}`).join('; ');
-  return { reason: 'one-copy', detail: `the shared folders have only one current copy: ${why}` };
-}
-
 /**
  * Deletes the copies that the log has given up, and releases the disks that it no longer names. Resolves with the folders that stay because
  * the log keeps them, or because they are from an earlier membership of this machine. The log drops a removed member's copy even if it was
  * the last, or the newest.
  */
-async function tidyUp(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<readonly string[]> {
+async function tidyUp(
+  host: Host,
+  view: ClusterView,
+  [first]: readonly Replica[],
+): Promise<readonly string[]> {
   const { storage } = view;
   if (!storage.volume) return [];
   const { name } = storage.volume;
   await stopIdleServer(host);
-  if (copies[0]) await prepareServer(host, copies[0].slot.device.path, name);
+  if (first) await prepareServer(host, first.resource.device.path, name);
   const needed = [placeOn(view, view.self.id), ...everyCopyOf(storage.volume)];
   const kept = storage.volume.kept
     .filter(({ node }) => node === view.self.id)
     .map(({ disk, id }) => imageFolder(disk, name, id));
-  for (const disk of ['', ...(await mountedDisks(host))]) {
-    for (const id of (await imagesOn(host, disk, name)).filter(each => isGivenUp(storage, each))) {
+  const systemDisk = '';
+  for (const disk of [systemDisk, ...(await mountedDisks(host))]) {
+    const ids = await imagesOn(host, disk, name);
+    for (const id of ids.filter(each => isGivenUp(storage, each))) {
       const image = new Image(host, imageFolder(disk, name, id));
-      if (!(await image.exists()) || (await image.creator()) === creatorOf(view)) await image.delete();
-      else kept.push(image.folder);
+      const isForeign = (await image.exists()) && (await image.creator()) !== creatorOf(view);
+      if (isForeign) kept.push(image.folder);
+      else await image.delete();
     }
-    if (disk !== '' && !needed.some(each => each.disk === disk)) await unmountDisk(host, disk);
+    const isNeeded = disk === systemDisk || needed.some(each => each.disk === disk);
+    if (!isNeeded) await unmountDisk(host, disk);
   }
   return kept;
 }

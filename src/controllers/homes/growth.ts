@@ -7,7 +7,7 @@ import { volumeFolder } from '../../integrations/nfs/server.ts';
 import { memberAt, statusOf } from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { Copy } from '../../model/state/storage.ts';
-import type { Subject } from './subject.ts';
+import type { Replica } from './replica.ts';
 
 /** @throws ServiceError */
 export async function needRoom(host: Host, { disk }: Copy, gib: number): Promise<void> {
@@ -24,23 +24,31 @@ export async function needRoom(host: Host, { disk }: Copy, gib: number): Promise
  * more steps follow.
  * @throws ServiceError
  */
-export async function grow({ host, view, volume, copy, isServer, slot, image }: Subject): Promise<boolean> {
+export async function grow({
+  host,
+  view,
+  volume,
+  copy,
+  isServer,
+  resource,
+  image,
+}: Replica): Promise<boolean> {
   const imageGib = await image.sizeGib();
   if (imageGib < volume.sizeGib) await needRoom(host, copy, volume.sizeGib - imageGib);
   if (Math.min(imageGib, await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
   if (!isServer) return false;
-  const state = await slot.device.state();
+  const state = await resource.device.state();
   const standbyGib = statusOf(memberAt(view, volume.standby)).sizeGib ?? 0;
-  const deviceGib = await gibOf(host, slot.device.path);
+  const deviceGib = await gibOf(host, resource.device.path);
   if (deviceGib < volume.sizeGib && (!volume.isStandbyCurrent || standbyGib > deviceGib)) {
     // DRBD cannot grow during a comparison or a resync. Both continue afterwards.
     if (state?.comparedPercent !== undefined) {
-      await slot.disconnect();
+      await resource.disconnect();
       return true;
     }
-    if (state?.syncedPercent !== undefined) await slot.disconnect();
-    await slot.device.resize(!isInSync(state) && !volume.isStandbyCurrent);
-    return (await gibOf(host, slot.device.path)) > deviceGib;
+    if (state?.syncedPercent !== undefined) await resource.disconnect();
+    await resource.device.resize(!isInSync(state) && !volume.isStandbyCurrent);
+    return (await gibOf(host, resource.device.path)) > deviceGib;
   }
   const { bytes = Number.POSITIVE_INFINITY } = (await host.sizeOf(volumeFolder)) ?? {};
   if (Math.ceil(bytes / 2 ** 30) < deviceGib) await runUnconfined(host, ['xfs_growfs', '-d', volumeFolder]);

@@ -31,8 +31,8 @@ import { detachHome } from './mount.ts';
 import { MountRole } from './mount-role.ts';
 import { planMove } from './move-plan.ts';
 import { homeRequests } from './requests.ts';
+import { resourcesOf } from './resource.ts';
 import { sharingProblem } from './shared-path.ts';
-import { slotsOf } from './slot.ts';
 
 type Parts = Pick<Context, 'catchUp' | 'changeStorage' | 'view' | 'counterparts' | 'record' | 'flag'>;
 
@@ -42,20 +42,20 @@ export function homesController(parts: Parts) {
     settings: settingsValidator(parts),
     requests: homeRequests(parts.view),
     async capabilities(host) {
-      const obstacle = (await softwareObstacle(host).catch(messageOf)) || (await systemDiskObstacle(host));
-      return obstacle === '' ? ['home-storage'] : [];
+      const obstacle = (await softwareObstacle(host).catch(messageOf)) ?? (await systemDiskObstacle(host));
+      return obstacle === undefined ? ['home-storage'] : [];
     },
     decide: view => [...(parts.flag('replicated') ? replicatedFromStart(view) : []), ...decideStorage(view)],
     workLeft: homeWork,
     disruptions: homeDisruptions,
     removalDisruption,
-    async withdraw(host) {
+    async withdraw(host): Promise<string | undefined> {
       // The storage must stop whatever happens to the mount, because the firewall is removed next.
       await detachHome(host).finally(async () => {
-        for (const slot of slotsOf(host)) await slot.close();
+        for (const resource of resourcesOf(host)) await resource.close();
       });
       await removeServiceIp(host);
-      return '';
+      return undefined;
     },
     roleGroups: [new MountRole(parts), new CopyRole(parts)],
   } satisfies Controller;
@@ -131,14 +131,14 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     const able = ableMembers(view, context?.packages);
     const refused =
       storage === before.storage
-        ? ''
+        ? undefined
         : await refusalOf(host, view, {
             storage,
             able: able.length,
             counterparts,
             isDryRun: context?.isDryRun === true,
           });
-    if (refused !== '') return { refused };
+    if (refused !== undefined) return { refused };
     const move = moveFiles ? moveTo(view, before, storage) : undefined;
     if (move && 'refused' in move) return move;
     const after = { storage, moveFiles, ...(move && { move }) };
@@ -167,7 +167,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
   },
 });
 
-/** Says why the cluster cannot change to `storage`; empty if it can. */
+/** Says why the cluster cannot change to `storage`; undefined if it can. */
 async function refusalOf(
   host: Host,
   view: ClusterView,
@@ -177,9 +177,9 @@ async function refusalOf(
     counterparts,
     isDryRun,
   }: Pick<Parts, 'counterparts'> & { storage: string; able: number; isDryRun: boolean },
-): Promise<string> {
+): Promise<string | undefined> {
   if (isPath(storage)) return await sharingProblem(host, view, counterparts, { path: storage, isDryRun });
-  if (storage !== 'replicated' || able > 0) return '';
+  if (storage !== 'replicated' || able > 0) return undefined;
   const why = (await softwareObstacle(host)) || (await systemDiskObstacle(host));
   return `no member can store the shared folders${why && `: ${view.self.name} ${why}`}`;
 }

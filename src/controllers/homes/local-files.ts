@@ -47,8 +47,8 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
   return folders;
 }
 
-/** Describes a process that works in /cluster; empty if there is none. Reads only /proc, so a dead server cannot block it. */
-export async function whoUses(host: Host): Promise<string> {
+/** Describes a process that works in /cluster; undefined if there is none. Reads only /proc, so a dead server cannot block it. */
+export async function whoUses(host: Host): Promise<string | undefined> {
   const inProcess = ['/proc', '-mindepth', '1', '-maxdepth', '3', '-regextype', 'posix-extended'];
   const others = ['!', '-regex', '/proc/[0-9]+(/cwd|/fd|/fd/[0-9]+)?', '-prune', '-o'];
   const inside = ['(', '-lname', sharedFolder, '-o', '-lname', `${sharedFolder}/*`, ')', '-print', '-quit'];
@@ -57,7 +57,7 @@ export async function whoUses(host: Host): Promise<string> {
     timeoutMs: commandTimeoutMs,
   });
   const [, pid] = /^\/proc\/(\d+)/.exec(stdout) ?? [];
-  if (pid === undefined) return '';
+  if (pid === undefined) return undefined;
   const owner = await host.run('ps', ['-o', 'user=', '-p', pid], { timeoutMs: commandTimeoutMs });
   return `process ${pid} of ${owner.stdout.trim()} is using ${sharedFolder}: end it, or log out`;
 }
@@ -66,7 +66,7 @@ export async function whoUses(host: Host): Promise<string> {
 export async function clearMountPoint(host: Host, view: ClusterView): Promise<void> {
   if ((await localFolders(host, view)).length > 0) {
     const user = await whoUses(host);
-    if (user !== '') throw new Waiting('mount', user);
+    if (user !== undefined) throw new Waiting('mount', user);
     await host.ensureFolder(formerFolder, { mode: 0o700 });
     const name = new Date(view.wallMs).toISOString().replaceAll(':', '');
     await host.rename(

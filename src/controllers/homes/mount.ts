@@ -94,8 +94,8 @@ export async function mountableOf(
   isUp: boolean,
 ): Promise<Mountable> {
   if (isPath(storage)) {
-    const problem = isUp ? '' : await pathProblem(host, storage, sharedMark);
-    if (problem !== '') throw new ServiceError('home-unavailable', problem);
+    const problem = isUp ? undefined : await pathProblem(host, storage, sharedMark);
+    if (problem !== undefined) throw new ServiceError('home-unavailable', problem);
     return { what: storage, type: 'none', options: ['bind'] };
   }
   if (storage !== 'replicated') {
@@ -183,8 +183,8 @@ export async function checkSwitch(
     await mountableOf(host, view, storage, false);
     if (!(await presentMount(host))) await localFolders(host, view);
   }
-  const user = mustBeIdle ? await whoUses(host) : '';
-  if (user !== '') throw new Waiting('mount', user);
+  const user = mustBeIdle ? await whoUses(host) : undefined;
+  if (user !== undefined) throw new Waiting('mount', user);
 }
 
 /** Writes the unit and mounts the storage if necessary. @throws Waiting, ServiceError */

@@ -23,8 +23,8 @@ import { wantedFolders } from './entries.ts';
 import { mountableOf } from './mount.ts';
 import { isMovingForEarlier, pendingFolders } from './mover.ts';
 import { growthBytes, usageOn } from './quotas.ts';
+import { ownReplicas } from './replica.ts';
 import { pathProblem } from './shared-path.ts';
-import { ownCopies } from './subject.ts';
 
 /** A request to a member ends after 150 s. */
 const taskTimeoutS = 100;
@@ -72,7 +72,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
     },
     async 'home.checkDisk'(host, { path }) {
       const obstacle = await softwareObstacle(host);
-      if (obstacle !== '') throw new Error(`that member can have no copy, because it ${obstacle}`);
+      if (obstacle !== undefined) throw new Error(`that member can have no copy, because it ${obstacle}`);
       return { disk: await checkDisk(host, path, await neededBytes()) };
     },
     async 'home.checkCopy'(host, { id }) {
@@ -82,16 +82,17 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       if (!volume || !copy) return {};
       await mountDisk(host, copy.disk);
       const image = new Image(host, imageFolder(copy.disk, volume.name, id));
-      const device = await ownCopies(host, view)
+      const device = await ownReplicas(host, view)
         .find(each => each.copy === copy)
-        ?.slot.device.state();
+        ?.resource.device.state();
       const isWhole = device
         ? device.disk === 'UpToDate'
         : (await image.exists()) && (await image.isConsistent());
       return isWhole ? { writtenAtMs: await image.writtenAtMs() } : {};
     },
     async 'home.differences'(host) {
-      const { device } = ownCopies(host, await currentView()).find(({ isServer }) => isServer)?.slot ?? {};
+      const { device } =
+        ownReplicas(host, await currentView()).find(({ isServer }) => isServer)?.resource ?? {};
       const state = await device?.state();
       if (!device || !state || !isInSync(state)) throw new Error('the copies are not connected any more');
       const kib = state.outOfSyncKib;
@@ -101,7 +102,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       };
     },
     'home.formatDisk': async (host, { path, uuid }) => formatDisk(host, path, uuid, await neededBytes()),
-    'home.checkPath': (host, { path, mark }) => pathProblem(host, path, mark),
+    'home.checkPath': async (host, { path, mark }) => (await pathProblem(host, path, mark)) ?? '',
     async 'home.tryMount'(host, request) {
       const mountable = await mountableOf(host, await currentView(), request.storage, false);
       await new Task(host, 'try-mount').answer({ storage: mountable }, taskTimeoutS);

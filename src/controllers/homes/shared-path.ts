@@ -12,8 +12,8 @@ import type { Counterparts } from '../../reconcile/counterparts.ts';
 
 const options = { timeoutMs: homeAnswerTimeoutMs };
 
-/** Says why this member must not use `path`; empty if it may. @param mark a file that root must have created in it */
-export async function pathProblem(host: Host, path: string, mark?: string): Promise<string> {
+/** Says why this member must not use `path`; undefined if it may. @param mark a file that root must have created in it */
+export async function pathProblem(host: Host, path: string, mark?: string): Promise<string | undefined> {
   const folders = path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/') || '/');
   const entries = await entriesAt(host, [...folders, ...(mark ? [`${path}/${mark}`] : [])]);
   for (const folder of folders) {
@@ -25,32 +25,32 @@ export async function pathProblem(host: Host, path: string, mark?: string): Prom
   }
   return mark && entries.get(`${path}/${mark}`)?.uid !== 0
     ? `${path} is not the folder that the other members have: mount the shared file system there`
-    : '';
+    : undefined;
 }
 
-/** Says why the members that are online do not share `path`; empty if they do. @param isDryRun whether to leave no mark */
+/** Says why the members that are online do not share `path`; undefined if they do. @param isDryRun whether to leave no mark */
 export async function sharingProblem(
   host: Host,
   { nodes, self }: ClusterView,
   counterparts: Counterparts,
   { path, isDryRun }: { readonly path: string; readonly isDryRun: boolean },
-): Promise<string> {
+): Promise<string | undefined> {
   const own = await pathProblem(host, path).catch(messageOf);
-  if (own !== '') return `on ${self.name}, ${own}`;
-  const touch = async (name: string) => {
+  if (own !== undefined) return `on ${self.name}, ${own}`;
+  const touch = async (name: string): Promise<string | undefined> => {
     const args = ['if=/dev/null', `of=${path}/${name}`, 'conv=fsync', 'oflag=nofollow', 'status=none'];
     const { exitCode, stderr } = await host.run('dd', args, options);
-    return exitCode === 0 ? '' : `root cannot write to ${path} (${stderr.trim().replace(/.*: /, '')})`;
+    return exitCode === 0 ? undefined : `root cannot write to ${path} (${stderr.trim().replace(/.*: /, '')})`;
   };
   const mark = `${sharedMark}-${randomUUID()}`;
   try {
     const failure = await touch(mark);
-    if (failure !== '') return failure;
+    if (failure !== undefined) return failure;
     const answers = nodes.filter(isHere).map(async node => {
       const problem = await counterparts.ask(node, 'home.checkPath', { path, mark }, 2 * homeAnswerTimeoutMs);
-      return problem === '' ? '' : `on ${node.name}, ${problem ?? `${path} does not respond`}`;
+      return problem === '' ? undefined : `on ${node.name}, ${problem ?? `${path} does not respond`}`;
     });
-    return (await Promise.all(answers)).find(Boolean) ?? (isDryRun ? '' : await touch(sharedMark));
+    return (await Promise.all(answers)).find(Boolean) ?? (isDryRun ? undefined : await touch(sharedMark));
   } finally {
     await host.run('rm', ['-f', `${path}/${mark}`], options);
   }

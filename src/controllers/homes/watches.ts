@@ -6,7 +6,7 @@ import { isHere } from '../../model/drains.ts';
 import { canStandbyServe, memberAt } from '../../model/placement.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import type { Subject } from './subject.ts';
+import type { Replica } from './replica.ts';
 
 /** How long the standby waits for a server that is offline, and for one whose agent responds. A gap of 20 s must pass without a failover. */
 const patienceMs = { offline: 30_000, online: 60_000 };
@@ -76,14 +76,15 @@ export class ServerWatch {
   }
 
   /** Call this every few seconds while {@link isInDoubt}. @param isQuiet of the standby's {@link DiskWatch} */
-  async hasFailed(subject: Subject, device: DeviceState | undefined, isQuiet: boolean): Promise<boolean> {
-    const { view, volume } = subject;
+  async hasFailed(replica: Replica, device: DeviceState | undefined, isQuiet: boolean): Promise<boolean> {
+    const { view, volume } = replica;
     const server = memberAt(view, volume.server);
     const isOnline = server !== undefined && isHere(server);
     const isAble = canStandbyServe(view) && server?.id !== view.self.id && device?.isBusy === false;
     const isLost = !isInSync(device) && device?.connection !== 'Connected';
-    const isSilent = isAble && (isLost || (isQuiet && (await refusesWrites(subject))));
-    if (!isSilent && (isOnline || !volume.isStandbyCurrent)) {
+    const isSilent = isAble && (isLost || (isQuiet && (await refusesWrites(replica))));
+    const isInDoubt = isSilent || (!isOnline && volume.isStandbyCurrent);
+    if (!isInDoubt) {
       this.reset();
       return false;
     }
@@ -91,10 +92,13 @@ export class ServerWatch {
     this.#doubt ??= new Stopwatch();
     this.#doubt.tick(view.nowMs, hasLog);
     const isDue = this.#doubt.elapsedMs >= patienceMs[isOnline ? 'online' : 'offline'];
-    return isSilent && hasLog && isDue && (isLost || this.#whileConnected.tryNow(view.nowMs));
+    if (!isSilent || !hasLog || !isDue) return false;
+    return isLost || this.#whileConnected.tryNow(view.nowMs);
   }
 }
 
-async function refusesWrites({ host, view }: Subject): Promise<boolean> {
-  return (await isMounted(host)) && (await writeFailure(host, view.self.name).catch(messageOf)) !== '';
+async function refusesWrites({ host, view }: Replica): Promise<boolean> {
+  if (!(await isMounted(host))) return false;
+  const failure = await writeFailure(host, view.self.name).catch(messageOf);
+  return failure !== undefined;
 }

@@ -31,7 +31,7 @@ function decideDrains(view: ClusterView): Decision[] {
     const report = node.reports.find(each => each.service === service && each.role === 'owner');
     return hasOwner(node) && !report
       ? []
-      : keepReason(node, service, report && hasCondition(report, 'occupied') ? report.detail : '');
+      : keepReason(node, service, report && hasCondition(report, 'occupied') ? report.detail : undefined);
   });
 }
 
@@ -49,13 +49,13 @@ export function loginsController({
     async pass(host, view) {
       const own = managedNode(view);
       if (!own || !hasOwner(own)) return [];
-      const detail = (await whyOccupied(host, own, view)) || (await whyFull(host, view, own));
-      isOverruled &&= detail !== '';
+      const detail = (await whyOccupied(host, own, view)) ?? (await whyFull(host, view, own));
+      isOverruled &&= detail !== undefined;
       return [
         {
           ...readyReport(service, 'owner'),
-          detail,
-          conditions: detail === '' || isOverruled ? [] : ['occupied'],
+          detail: detail ?? '',
+          conditions: detail === undefined || isOverruled ? [] : ['occupied'],
         },
       ];
     },

@@ -44,15 +44,21 @@ async function isOwnerActive(host: Host, clocks: Clocks): Promise<boolean> {
   return false;
 }
 
-/** Returns why the machine takes no new jobs now; empty if it does. */
-export async function whyOccupied(host: Host, own: Pick<ViewNode, 'tags'>, clocks: Clocks): Promise<string> {
+/** Returns why the machine takes no new jobs now; undefined if it does. */
+export async function whyOccupied(
+  host: Host,
+  own: Pick<ViewNode, 'tags'>,
+  clocks: Clocks,
+): Promise<string | undefined> {
   if (isLaptop(own) && (await batteryStates(host)).includes('Discharging')) return 'it runs on battery';
-  return hasOwner(own) && (await isOwnerActive(host, clocks)) ? 'its owner is using it' : '';
+  return hasOwner(own) && (await isOwnerActive(host, clocks)) ? 'its owner is using it' : undefined;
 }
 
-/** Says that a job would not find its memory, because a program that the owner has left running uses it; empty otherwise. */
-export async function whyFull(host: Host, view: ClusterView, own: ViewNode): Promise<string> {
+/** Says that a job would not find its memory, because a program that the owner has left running uses it; undefined otherwise. */
+export async function whyFull(host: Host, view: ClusterView, own: ViewNode): Promise<string | undefined> {
   const shares = sharesOf(view, own);
   const mib = shares ? shares.logins.memoryMib + shares.desktop.memoryMib : Number.POSITIVE_INFINITY;
-  return (await usedMib(host)) < crowdedShare * mib ? '' : `its desktop and its logins need the memory`;
+  return (await usedMib(host)) < crowdedShare * mib
+    ? undefined
+    : `its desktop and its logins need the memory`;
 }

@@ -87,7 +87,7 @@ export async function subvolumesOn(host: Host, loop: string): Promise<readonly S
 }
 
 /** Sets the limits. Resolves with who has taken the space if somebody has run out of it; otherwise with nothing. @throws ServiceError */
-export async function keepLimitsOn(host: Host, loop: string, volume: Volume): Promise<string> {
+export async function keepLimitsOn(host: Host, loop: string, volume: Volume): Promise<string | undefined> {
   if ((await subvolumesOn(host, loop)).length === 0) {
     await runUnconfined(host, ['btrfs', 'quota', 'enable', scratchFolder]);
     // Otherwise, the kernel would cache everything twice. It refuses on some file systems, which only costs memory.
@@ -112,7 +112,7 @@ export async function keepLimitsOn(host: Host, loop: string, volume: Volume): Pr
     isNearlyFull(volume) ||
     wanted.some(each => names.has(each.id) && isAtLimit({ ...each, limitBytes: each.wantedBytes }));
   const [largest] = wanted.filter(({ id }) => names.has(id)).sort((a, b) => b.usedBytes - a.usedBytes);
-  if (!isShort || !largest) return '';
+  if (!isShort || !largest) return undefined;
   const namedBytes = wanted.reduce((sum, { id, usedBytes }) => sum + (names.has(id) ? usedBytes : 0), 0);
   const restBytes = volume.bytes - volume.roomBytes - namedBytes;
   if (restBytes > largest.usedBytes && wanted.some(({ id }) => !names.has(id)))

@@ -96,13 +96,13 @@ export class ScratchFolders {
         host,
         users.filter(each => !foreign.includes(each)).map(({ name }) => folderOf(name)),
       );
-    const shortage = scratch.volume ? await keepLimitsOn(host, scratch.volume, scratch) : '';
+    const shortage = scratch.volume ? await keepLimitsOn(host, scratch.volume, scratch) : undefined;
     await keepProfile(host, users.length > 0);
     if (foreign.length > 0)
       throw new Error(
         `${foreign.map(({ name }) => folderOf(name)).join(', ')} belongs to somebody else: move it away`,
       );
-    if (shortage !== '') throw new Error(shortage);
+    if (shortage !== undefined) throw new Error(shortage);
   }
 
   /** @param former the folder of a removed user who had the same name */

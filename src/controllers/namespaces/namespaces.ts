@@ -34,7 +34,7 @@ export function namespacesController(
       new ThrottleGroup(objects),
       new Kubeconfigs(counterparts),
     ],
-    withdraw: host => keepApiAddress(host, false).then(() => ''),
+    withdraw: host => keepApiAddress(host, false).then(() => undefined),
   } satisfies Controller;
 }
 

@@ -25,10 +25,10 @@ export function packagesController(parts: Parts) {
     name: service,
     settings: settingsValidator(parts.counterparts),
     decide: view => [...(parts.flag('mpi') ? mpiFromStart(view) : []), ...decideDrains(view)],
-    async withdraw(host) {
+    async withdraw(host): Promise<string | undefined> {
       await forgetDrivers(host);
       await matchSources(host, []);
-      return '';
+      return undefined;
     },
     requests: { 'packages.simulate': simulateInstall },
     roleGroups: [listGroup(parts), softwareGroup(parts)],
@@ -45,7 +45,7 @@ function mpiFromStart(view: ClusterView): Decision[] {
 function decideDrains(view: ClusterView): Decision[] {
   return view.nodes.flatMap(node => {
     const hasMissed = (!isHere(node) || service in reasonsOf(node)) && lacksPackages(view, node);
-    return keepReason(node, service, hasMissed ? 'packages must be installed first' : '');
+    return keepReason(node, service, hasMissed ? 'packages must be installed first' : undefined);
   });
 }
 

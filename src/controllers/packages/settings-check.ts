@@ -43,7 +43,7 @@ async function refusalOf(
   view: ClusterView,
   counterparts: Counterparts,
   added: readonly Entry[],
-): Promise<string> {
+): Promise<string | undefined> {
   const here = view.nodes.filter(isHere);
   // This member stands in for members that do not exist yet.
   const unmatched = added.filter(each => here.every(node => namesFor([each], node).length === 0));
@@ -62,10 +62,12 @@ async function refusalOf(
   const answers = await Promise.all(asked);
   // One member with a broken mirror must not block the others. It reports its own problem later.
   const objection = answers.find(({ reason }) => reason === 'not-allowed' || reason === 'unknown-package');
-  return (objection ?? (answers.some(({ reason }) => reason === '') ? undefined : answers[0]))?.text ?? '';
+  if (objection) return objection.text;
+  const hasWorked = answers.some(({ reason }) => reason === '');
+  return hasWorked ? undefined : answers[0]?.text;
 }
 
-async function releaseProblem(host: Host, { url, key }: ReleaseSource): Promise<string> {
+async function releaseProblem(host: Host, { url, key }: ReleaseSource): Promise<string | undefined> {
   if (Buffer.from(key, 'base64').includes('-----BEGIN PGP')) return 'use its file clusteros.gpg as the key';
   return sourceProblem(host, {
     name: 'release',
@@ -89,7 +91,7 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
     const newSources = without(after.sources, before.sources);
     for (const source of newSources) {
       const problem = await sourceProblem(host, source);
-      if (problem !== '')
+      if (problem !== undefined)
         return {
           refused: `cannot use the source ${source.name} with this key: ${problem}`,
           path: ['sources', after.sources.indexOf(source)],
@@ -109,9 +111,9 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
     if (unusable)
       return { refused: `cannot use the release at ${release.url}: ${unusable}`, path: ['release'] };
     // A backup brings packages together with their sources, which no member has yet.
-    const refused = newSources.length > 0 ? '' : await refusalOf(view, counterparts, added);
-    const culprit = added.find(({ name }) => refused.split(/[\s",:]+/).includes(name));
-    if (refused !== '')
+    const refused = newSources.length > 0 ? undefined : await refusalOf(view, counterparts, added);
+    const culprit = added.find(({ name }) => refused?.split(/[\s",:]+/).includes(name));
+    if (refused !== undefined)
       return { refused, path: ['packages', ...(culprit ? [after.packages.indexOf(culprit)] : [])] };
     const changes = [
       ...(changesDrivers

@@ -20,7 +20,7 @@ function decideDrains(view: ClusterView): Decision[] {
     return keepReason(
       node,
       service,
-      mustShrink ? 'its cores, memory or GPUs change when its jobs have ended' : '',
+      mustShrink ? 'its cores, memory or GPUs change when its jobs have ended' : undefined,
     );
   });
 }

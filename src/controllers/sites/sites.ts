@@ -60,7 +60,7 @@ export class Distances implements RoleGroup {
     this.#file = file;
   }
 
-  isRestless = () => this.#isUnsure;
+  needsPassSoon = () => this.#isUnsure;
   restMs = () => intervalMs;
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {

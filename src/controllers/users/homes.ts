@@ -50,7 +50,7 @@ export async function matchHomes(host: Host, users: readonly User[], hasShared: 
     } else if (isShared(user.home)) homes.missing.push(user);
     else {
       const problem = await createHome(host, user);
-      if (problem === '') continue;
+      if (problem === undefined) continue;
       homes.missing.push(user);
       homes.problems.push(problem);
     }
@@ -58,12 +58,12 @@ export async function matchHomes(host: Host, users: readonly User[], hasShared: 
   return homes;
 }
 
-/** Creates a home folder and populates it from /etc/skel. Resolves with the problem, or with an empty string. */
-async function createHome(host: Host, { name, home }: User): Promise<string> {
+/** Creates a home folder and populates it from /etc/skel. Resolves with the problem, or with undefined. */
+async function createHome(host: Host, { name, home }: User): Promise<string | undefined> {
   const { exitCode, stderr } = await host.run('mkhomedir_helper', [name, umask], {
     timeoutMs: accountTimeoutMs,
   });
   return exitCode === 0
-    ? ''
+    ? undefined
     : `cannot create ${home} (${stderr.trim() || `exit code ${exitCode}`}): create it on its file server`;
 }

@@ -75,7 +75,7 @@ export async function refusalOf(
   );
   for (const user of added) {
     const refusal = await accountRefusal(host, user, before);
-    if (refusal !== '') return at(user, refusal);
+    if (refusal !== undefined) return at(user, refusal);
   }
   const entries = await entriesAt(host, hasHomes ? added.map(({ home }) => home) : []);
   for (const user of added) {
@@ -105,7 +105,11 @@ export function keyRefusal(before: UserSettings, after: UserSettings): Refused |
   );
 }
 
-async function accountRefusal(host: Host, { name, uid }: User, before: UserSettings): Promise<string> {
+async function accountRefusal(
+  host: Host,
+  { name, uid }: User,
+  before: UserSettings,
+): Promise<string | undefined> {
   const accounts = await entriesOf(host, 'passwd', [name, String(uid)]);
   const groups = await entriesOf(host, 'group', [name]);
   const isSystem = ([its, , id]: readonly string[]) =>
@@ -123,7 +127,7 @@ async function accountRefusal(host: Host, { name, uid }: User, before: UserSetti
         !before.users.some(each => each.name === its),
     ) ?? [];
   return other === undefined
-    ? ''
+    ? undefined
     : `UID ${uid} belongs to the account ${other} on this member: choose another UID`;
 }
 

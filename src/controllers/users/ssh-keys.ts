@@ -48,7 +48,7 @@ export async function loginProblems(host: Host, users: readonly User[]): Promise
     const fix = keyFilesIn(settings)?.includes(folder)
       ? loginObstacle(settings, name, stdout.trim().split(' '))
       : `add ${folder}/%u to AuthorizedKeysFile`;
-    if (fix !== '') found.getOrInsert(fix, []).push(name);
+    if (fix !== undefined) found.getOrInsert(fix, []).push(name);
   }
   return [...found].map(
     ([fix, names]) =>

@@ -13,10 +13,10 @@ function matches(patterns: readonly string[], names: readonly string[], anyHost:
 }
 
 /**
- * Names the setting that keeps the user out, with the fix; empty if there is none.
+ * Names the setting that keeps the user out, with the fix; undefined if there is none.
  * @param settings the output of `sshd -T` for this user
  */
-export function loginObstacle(settings: string, name: string, groups: readonly string[]): string {
+export function loginObstacle(settings: string, name: string, groups: readonly string[]): string | undefined {
   const valuesOf = (key: string) =>
     [...settings.matchAll(new RegExp(`^${key} (.*)$`, 'gm'))].flatMap(([, text = '']) => text.split(' '));
   const excludes = (key: string, names: readonly string[]) =>
@@ -30,5 +30,5 @@ export function loginObstacle(settings: string, name: string, groups: readonly s
   if (excludes('allowgroups', groups)) return `add the group ${name} to AllowGroups${orGroup}`;
   if (valuesOf('pubkeyauthentication').includes('no')) return 'set PubkeyAuthentication yes';
   const acceptsKeys = methods.length === 0 || methods.includes('any') || methods.includes('publickey');
-  return acceptsKeys ? '' : 'add publickey to AuthenticationMethods';
+  return acceptsKeys ? undefined : 'add publickey to AuthenticationMethods';
 }

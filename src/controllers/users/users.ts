@@ -61,7 +61,7 @@ export function usersController({
     name: service,
     settings: settingsValidator(counterparts),
     requests: adoptionRequests(listFile, currentView),
-    async withdraw(host) {
+    async withdraw(host): Promise<string | undefined> {
       await markVerified(host, []);
       await removeSshKeys(host);
       await keepMemberSsh(host, [], []);
@@ -71,7 +71,7 @@ export function usersController({
       await dropPlaceholders(host, noUsers);
       await keepGrants(host, noUsers, []);
       await reserveRange(host, false);
-      return '';
+      return undefined;
     },
     roleGroups: [
       {
@@ -148,20 +148,20 @@ async function markVerified(host: Host, users: readonly User[]): Promise<void> {
   );
 }
 
-/** Gives the users who have agreed to it their UID. Resolves with what that waits for; empty if nothing. @throws Error */
+/** Gives the users who have agreed to it their UID. Resolves with what that waits for; undefined if nothing. @throws Error */
 async function renumber(
   host: Host,
   member: string,
   users: readonly User[],
   { listFile, planFile }: Machine,
-): Promise<string> {
+): Promise<string | undefined> {
   const willing = users.filter(user => user.renumber);
   let waiting = await advancePlan(host, planFile);
   if (!waiting && willing.length > 0) {
     await savePlan(host, planFile, await renumberingsOn(host, listFile, member, willing));
     waiting = await advancePlan(host, planFile);
   }
-  return [waiting?.text, waiting?.progress].filter(Boolean).join(': ');
+  return waiting && [waiting.text, waiting.progress].filter(Boolean).join(': ');
 }
 
 /** The accounts have no password, so sudo must not ask for one. */
@@ -200,7 +200,7 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
   const noted = (error: unknown) => void problems.push(messageOf(error));
   await reserveRange(host, true).catch(noted);
   await dropPlaceholders(host, wanted).catch(noted);
-  const renumbering = (await renumber(host, view.self.name, wanted.users, machine).catch(noted)) ?? '';
+  const renumbering = await renumber(host, view.self.name, wanted.users, machine).catch(noted);
   const folders = new Set([
     ...wanted.projects.map(({ name }) => `${projectsFolder}/${name}`),
     ...wanted.users.map(({ home }) => home).filter(isShared),
@@ -211,7 +211,7 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
   // A UID that differs is a problem unless it is just being changed.
   const all = withProjectGroups(wanted).map(user => ({
     ...user,
-    renumber: user.renumber && renumbering !== '',
+    renumber: user.renumber && renumbering !== undefined,
   }));
   problems.push(...(await matchAccounts(host, listFile, { ...wanted, users: all }, hasHome)));
   const reused = (await keepPlaceholders(host, wanted).catch(noted)) ?? [];
@@ -261,7 +261,8 @@ async function pass(host: Host, view: ClusterView, machine: Machine): Promise<re
       machine,
     );
     if (problems.length > 0) return failing('accounts-differ', problems.join('; '));
-    if (renumbering !== '') return report({ state: 'starting', step: 'accounts', detail: renumbering });
+    if (renumbering !== undefined)
+      return report({ state: 'starting', step: 'accounts', detail: renumbering });
     if (lacksFolders)
       return report({ state: 'starting', step: 'home', detail: 'waiting for the folders in /cluster' });
     const refusals = await loginProblems(host, users);

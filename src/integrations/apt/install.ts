@@ -20,8 +20,8 @@ import {
 import { partOf } from './guarded.ts';
 import { newestOffer } from './records.ts';
 
-/** Returns why the package list must not make these changes; empty if it may. Pure. */
-export function objectionTo(changes: readonly Change[], mayAddDriver = false): string {
+/** Returns why the package list must not make these changes; undefined if it may. Pure. */
+export function objectionTo(changes: readonly Change[], mayAddDriver = false): string | undefined {
   const removed = changes.filter(({ to }) => to === '').map(({ name }) => name);
   if (removed.length > 0) return `apt would remove ${removed.slice(0, 5).join(', ')}`;
   for (const { name, from } of changes) {
@@ -30,7 +30,7 @@ export function objectionTo(changes: readonly Change[], mayAddDriver = false): s
     if (part && (from !== '' || part === 'the kernel' || (part === 'a driver' && !mayAddDriver)))
       return `apt would change ${part} (${name}), which only "clusterctl upgrade" may do`;
   }
-  return '';
+  return undefined;
 }
 
 /** The names that are not completely installed. */
@@ -67,7 +67,7 @@ export async function planInstall(
   const objection = alias
     ? `${alias} is a virtual package: name the package that provides it`
     : objectionTo(changes, isDriver);
-  if (objection !== '') throw new ServiceError('not-allowed', objection, { isPermanent: true });
+  if (objection !== undefined) throw new ServiceError('not-allowed', objection, { isPermanent: true });
   return changes;
 }
 

@@ -46,8 +46,8 @@ export async function matchSources(host: Host, sources: readonly Source[]): Prom
   return problems;
 }
 
-/** Downloads and verifies the index of a source, without changing this machine. Resolves with the problem; empty if there is none. */
-export async function sourceProblem(host: Host, source: Source): Promise<string> {
+/** Downloads and verifies the index of a source, without changing this machine. Resolves with the problem; undefined if there is none. */
+export async function sourceProblem(host: Host, source: Source): Promise<string | undefined> {
   const folder = `/var/cache/apt/clusteros-${randomUUID()}`;
   try {
     await host.ensureFolder(`${folder}/lists/partial`, { mode: 0o755 });
@@ -58,7 +58,7 @@ export async function sourceProblem(host: Host, source: Source): Promise<string>
       `State::Lists=${folder}/lists`,
       `Cache=${folder}`,
     ];
-    return (await refresh(host, ...places.map(each => `-oDir::${each}`)))?.message ?? '';
+    return (await refresh(host, ...places.map(each => `-oDir::${each}`)))?.message;
   } finally {
     await ask(host, 'rm', '-rf', '--', folder);
   }

@@ -8,7 +8,7 @@ import { replicationPorts } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { Copy } from '../../model/state/storage.ts';
 
-type Slot = Copy['slot'];
+type DeviceIndex = Copy['deviceIndex'];
 
 /** The states have DRBD's own names (DRBD 8.4 User's Guide, "Checking DRBD status"). */
 export interface DeviceState {
@@ -31,13 +31,13 @@ export interface DeviceState {
 }
 
 /** Far from the numbers that people choose. */
-export const minorOf = (slot: Slot) => 140 + slot;
-export const deviceOf = (slot: Slot) => `/dev/drbd${minorOf(slot)}`;
-const resourceOf = (slot: Slot) => `clusteros-${slot}`;
+export const minorOf = (index: DeviceIndex) => 140 + index;
+export const deviceOf = (index: DeviceIndex) => `/dev/drbd${minorOf(index)}`;
+const resourceOf = (index: DeviceIndex) => `clusteros-${index}`;
 
 /** Parses /proc/drbd. Returns undefined if the device does not exist. */
-export function stateIn(text: string, slot: Slot): DeviceState | undefined {
-  const own = text.split(/^(?= *\d+: cs:)/m).find(each => each.trimStart().startsWith(`${minorOf(slot)}:`));
+export function stateIn(text: string, index: DeviceIndex): DeviceState | undefined {
+  const own = text.split(/^(?= *\d+: cs:)/m).find(each => each.trimStart().startsWith(`${minorOf(index)}:`));
   if (own === undefined) return undefined;
   // Without a disk and a connection, the line is only "cs:Unconfigured".
   const [, connection = 'StandAlone', role, disk = 'Diskless', peerDisk = 'DUnknown', flag] =
@@ -116,26 +116,26 @@ export interface Link {
 /** All changes throw a ServiceError if they fail. */
 export class Device {
   readonly #host: Host;
-  readonly #slot: Slot;
+  readonly #index: DeviceIndex;
   readonly path: string;
 
-  constructor(host: Host, slot: Slot) {
+  constructor(host: Host, index: DeviceIndex) {
     this.#host = host;
-    this.#slot = slot;
-    this.path = deviceOf(slot);
+    this.#index = index;
+    this.path = deviceOf(index);
   }
 
   async state(): Promise<DeviceState | undefined> {
-    return stateIn(await textOrEmpty(this.#host, '/proc/drbd'), this.#slot);
+    return stateIn(await textOrEmpty(this.#host, '/proc/drbd'), this.#index);
   }
 
   /** @param data the block device with the file system @param metadata the block device for DRBD's own records */
   async attach(data: string, metadata: string): Promise<void> {
-    const minor = String(minorOf(this.#slot));
+    const minor = String(minorOf(this.#index));
     // The kernel would ask drbdadm what to do. A helper that does nothing leaves the writes suspended until the agent has asked the log.
     await setKernelParameter(this.#host, '/sys/module/drbd/parameters/usermode_helper', '/bin/true');
-    await this.#setup('new-resource', resourceOf(this.#slot));
-    await this.#setup('new-minor', resourceOf(this.#slot), minor, '0');
+    await this.#setup('new-resource', resourceOf(this.#index));
+    await this.#setup('new-minor', resourceOf(this.#index), minor, '0');
     await runUnconfined(
       this.#host,
       ['drbdmeta', minor, 'v08', metadata, 'flex-external', 'apply-al'],
@@ -149,7 +149,7 @@ export class Device {
     // From now on, losing the peer suspends all writes.
     await this.#setup('disk-options', this.path, '--fencing=resource-and-stonith');
     const options = [...netOptions, `--shared-secret=${link.pair}`];
-    await this.#setup('connect', resourceOf(this.#slot), ...this.#ends(link), ...options);
+    await this.#setup('connect', resourceOf(this.#index), ...this.#ends(link), ...options);
   }
 
   /** Without --force, the peers would agree that the primary goes on alone, and the log would not know. */
@@ -202,13 +202,13 @@ export class Device {
   }
 
   remove(): Promise<void> {
-    return this.#setup('down', resourceOf(this.#slot));
+    return this.#setup('down', resourceOf(this.#index));
   }
 
   #ends({ ownIp, peerIp }: Link): readonly string[] {
     return [
-      `ipv4:${ownIp}:${replicationPorts[this.#slot]}`,
-      `ipv4:${peerIp}:${replicationPorts[1 - this.#slot]}`,
+      `ipv4:${ownIp}:${replicationPorts[this.#index]}`,
+      `ipv4:${peerIp}:${replicationPorts[1 - this.#index]}`,
     ];
   }
 

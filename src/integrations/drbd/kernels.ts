@@ -25,7 +25,7 @@ export async function drbdOf(host: Host, kernel?: string): Promise<string | unde
 }
 
 /**
- * Warns if a member with a copy of the shared folders is about to boot a kernel that cannot keep it; empty if there is no such risk.
+ * Warns if a member with a copy of the shared folders is about to boot a kernel that cannot keep it; undefined if there is no such risk.
  * @param packages the names of those that an upgrade installs
  * @param kernels the running one, and the installed one that the next boot takes
  */
@@ -33,7 +33,7 @@ export async function nextKernelWarning(
   host: Host,
   packages: readonly string[],
   { running, newest }: Readonly<Record<'running' | 'newest', string>>,
-): Promise<string> {
+): Promise<string | undefined> {
   const version = newest === running ? undefined : await drbdOf(host, newest);
   if (version && !isUsableDrbd(version))
     return `the kernel ${newest} has DRBD ${version}, ${copyLossText}: remove that kernel first`;
@@ -43,5 +43,5 @@ export async function nextKernelWarning(
     .find(linux => byVersion(linux, lastCheckedLinux) > 0 && !running.startsWith(`${linux}.`));
   return unchecked
     ? `Linux ${unchecked} may have DRBD 9, ${copyLossText}: to be safe, hold the kernel with "apt-mark hold"`
-    : '';
+    : undefined;
 }

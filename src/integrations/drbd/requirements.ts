@@ -22,8 +22,8 @@ export async function loadModules(host: Host): Promise<void> {
   if (names.length > 0) await runUnconfined(host, ['modprobe', '--all', ...names]);
 }
 
-/** Says what no package of ours can change; empty if there is nothing. Needs root. */
-export async function machineObstacle(host: Host): Promise<string> {
+/** Says what no package of ours can change; undefined if there is nothing. Needs root. */
+export async function machineObstacle(host: Host): Promise<string | undefined> {
   if ((await textOf(host, '/run/systemd/container')) !== undefined) return 'has no kernel of its own';
   if (await hasOwnExports(host)) return 'has an NFS server of its own';
   const hasResources = (await host.listFolder('/etc/drbd.d')).some(name => name.endsWith('.res'));
@@ -36,25 +36,25 @@ export async function machineObstacle(host: Host): Promise<string> {
   const probe = ['modprobe', '--dry-run', '--all', ...names];
   if (names.length > 0 && (await failureUnconfined(host, probe, 30)) !== undefined)
     return `cannot load the kernel modules ${names.join(', ')}: install the distribution's full kernel`;
-  return '';
+  return undefined;
 }
 
-/** Says why the machine can have no copy on any disk; empty if it can. */
-export async function softwareObstacle(host: Host): Promise<string> {
+/** Says why the machine can have no copy on any disk; undefined if it can. */
+export async function softwareObstacle(host: Host): Promise<string | undefined> {
   const found = await Promise.all(programs.map(each => host.which(each)));
   return found.includes(undefined)
     ? `lacks programs: run "clusterctl package add ${storagePackages.join(' ')}"`
     : await machineObstacle(host);
 }
 
-/** Says why the system disk can have no copy; empty if it can. ZFS, for one, only pretends to reserve space. */
-export async function systemDiskObstacle(host: Host): Promise<string> {
+/** Says why the system disk can have no copy; undefined if it can. ZFS, for one, only pretends to reserve space. */
+export async function systemDiskObstacle(host: Host): Promise<string | undefined> {
   const folder = (await host.sizeOf(copiesFolder)) ? copiesFolder : dirname(copiesFolder);
   const { stdout } = await host.run('stat', ['--file-system', '--format=%T', folder], {
     timeoutMs: commandTimeoutMs,
   });
   const type = stdout.trim();
   return ['', 'ext2/ext3', 'xfs', 'btrfs'].includes(type)
-    ? ''
+    ? undefined
     : `cannot reserve space on ${type}: run "clusterctl home use-disk"`;
 }

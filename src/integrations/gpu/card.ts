@@ -61,11 +61,11 @@ export function memoryFeatures(cards: readonly Card[]): readonly string[] {
     .map(gb => `gpu_${gb}gb`);
 }
 
-/** Why ClusterOS does not offer a card; empty if it does. */
-export function whyWithheld(card: Card, offersIntegrated = false): string {
+/** Why ClusterOS does not offer a card; undefined if it does. */
+export function whyWithheld(card: Card, offersIntegrated = false): string | undefined {
   if (card.isIntegrated && !offersIntegrated)
     return 'built into the processor: to offer it, run "clusterctl member share set --integrated-gpus"';
   if (card.problem === '' && card.isDivided)
     return 'MIG is on: turn it off with "nvidia-smi -mig 0", or write your own gres.conf';
-  return card.problem;
+  return card.problem || undefined;
 }

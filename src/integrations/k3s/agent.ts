@@ -40,8 +40,8 @@ export class K3sAgent {
     const isLeaving = leaveOf(view, view.self.id) !== undefined;
     // A k3s that starts while all servers are down would join them when they return.
     const anyServer = server ?? holdersOf(view, roles.server)[0]?.member;
-    const skew = anyServer && !running ? skewOf(versionOf(own.member), versionOf(anyServer)) : '';
-    if (skew !== '') throw new ServiceError('version-skew', skew, { isPermanent: true });
+    const skew = anyServer && !running ? skewOf(versionOf(own.member), versionOf(anyServer)) : undefined;
+    if (skew !== undefined) throw new ServiceError('version-skew', skew, { isPermanent: true });
     if (isLeaving && !running)
       throw new Waiting('ready', "k3s has stopped: this node's role is being unassigned");
     const joins = server ? urlOf(server.ip) : joinLineOf(config);

@@ -26,15 +26,15 @@ export async function isOthers(host: Host, markFile: string): Promise<boolean> {
 }
 
 /**
- * Explains why no member runs Kubernetes, and how to fix the problem. Returns an empty string if Kubernetes is running or about to start.
+ * Explains why no member runs Kubernetes, and how to fix the problem. Returns undefined if Kubernetes is running or about to start.
  */
-export function idleReason(view: ClusterView): string {
-  if (coordinatorOf(view)) return '';
+export function idleReason(view: ClusterView): string | undefined {
+  if (coordinatorOf(view)) return undefined;
   const able = view.nodes.filter(({ capabilities }) => capabilities.includes('k3s-node'));
   if (able.length === 0) return missingK3s().message;
   const problems = able.map(member => versionProblem(view, member));
-  const [first = ''] = problems;
-  return problems.includes('')
+  const [first] = problems;
+  return problems.includes(undefined)
     ? 'the leader has not assigned any roles yet: run "clusterctl operations" to see its progress'
     : first;
 }
@@ -57,5 +57,7 @@ export async function absence(
     return 'k3s was installed after the agent started: run "systemctl restart node-agent"';
   };
   const detail = await whyUnable();
-  return detail === '' ? [] : [reportWith({ role: roles.agent, token: 0 }, { state: 'absent', detail })];
+  return detail === undefined
+    ? []
+    : [reportWith({ role: roles.agent, token: 0 }, { state: 'absent', detail })];
 }

@@ -62,7 +62,7 @@ export function k3sIntegration(
     decide: decideK3s,
     removalDisruption(view, node) {
       const text = removalRefusal(view, node);
-      return text === '' ? undefined : { text, isPermanent: true };
+      return text === undefined ? undefined : { text, isPermanent: true };
     },
     workLeft: k3sWork,
     disruptions: k3sDisruptions,

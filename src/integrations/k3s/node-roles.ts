@@ -117,7 +117,7 @@ export class NodeRoles implements RoleGroup {
     });
     if (report.state !== 'ready' || report.detail !== '') return report;
     const detail = await certificateProblem(host, isServer ? 'server' : 'agent', view.wallMs);
-    return detail === '' ? report : { ...report, reason: 'certificates-end', detail };
+    return detail === undefined ? report : { ...report, reason: 'certificates-end', detail };
   }
 
   /** Returns this machine's installation record for this cluster. If the Kubernetes cluster was discarded, moves the k3s data aside. */
@@ -137,8 +137,8 @@ export class NodeRoles implements RoleGroup {
 async function serverFacts(host: Host, view: ClusterView, markFile: string): Promise<Partial<ServiceReport>> {
   // Sync the CA files to disk before reporting their hash. Once the leader has recorded the hash, no server will create a new cluster, so
   // the files must survive a power cut.
-  const problem = view.secret(caSecret) ? '' : await syncFiles(host);
-  if (problem !== '') return { detail: problem };
+  const problem = view.secret(caSecret) ? undefined : await syncFiles(host);
+  if (problem !== undefined) return { detail: problem };
   const hash = await authorityHash(host);
   const installation = await readInstallation(host, markFile);
   const token = (await textOrEmpty(host, files.serverToken)).trim();
@@ -154,8 +154,9 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
       ...(hasNewToken && { serverTokenId: keyId }),
       ...(installation?.recovered !== undefined && { recovered: installation.recovered }),
     },
-    detail:
-      oneLine(homeProblem) || (isCurrent ? '' : 'waiting for its turn to restart with the new settings'),
+    detail: oneLine(
+      homeProblem ?? (isCurrent ? '' : 'waiting for its turn to restart with the new settings'),
+    ),
     ...(isCurrent && { settingsVersion: view.settings[service]?.version ?? 0 }),
     ...(isCurrent && hasNewToken && { keyId }),
   };

@@ -31,22 +31,22 @@ export function compareVersions(a: Version, b: Version): number {
 }
 
 /**
- * Explains why a kubelet at version `own` cannot join a server at version `server`; empty if the versions are compatible. The kubelet may
+ * Explains why a kubelet at version `own` cannot join a server at version `server`; undefined if the versions are compatible. The kubelet may
  * be up to three minor versions older, but never newer (kubernetes.io, version skew policy).
  */
-export function skewOf(own: Version | undefined, server: Version | undefined): string {
-  if (!own || !server) return '';
+export function skewOf(own: Version | undefined, server: Version | undefined): string | undefined {
+  if (!own || !server) return undefined;
   const text = (version: Version) => `v1.${version.minor}.${version.patch}`;
   if (own.minor > server.minor)
     return `k3s ${text(own)} on this node is newer than ${text(server)} on the servers: update the servers first`;
   if (own.minor < server.minor - 3)
     return `k3s ${text(own)} on this node is more than three minor versions older than ${text(server)} on the servers: update k3s`;
-  return '';
+  return undefined;
 }
 
-/** Explains that this k3s version is not supported, and how to fix that; empty for a supported or unknown version. */
-export function unsupportedText(version: Version | undefined): string {
-  if (!version || supportedMinors.includes(version.minor)) return '';
+/** Explains that this k3s version is not supported, and how to fix that; undefined for a supported or unknown version. */
+export function unsupportedText(version: Version | undefined): string | undefined {
+  if (!version || supportedMinors.includes(version.minor)) return undefined;
   const supported = `v1.${supportedMinors[0]} to v1.${supportedMinors.at(-1)}`;
   const fix =
     version.minor < (supportedMinors[0] ?? 0)

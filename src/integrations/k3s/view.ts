@@ -41,7 +41,7 @@ export { isHere };
 export const isAway = ({ state }: ViewNode) => state === 'dead' || state === 'left';
 
 /** True if the server is reachable and reports that it has joined. */
-export const isServing = ({ member, report }: Holder) => isHere(member) && hasJoined(report);
+export const isReadyServer = ({ member, report }: Holder) => isHere(member) && hasJoined(report);
 
 const byId = (a: ViewNode, b: ViewNode) => (a.id < b.id ? -1 : 1);
 
@@ -49,7 +49,7 @@ const byId = (a: ViewNode, b: ViewNode) => (a.id < b.id ? -1 : 1);
 export function readyServers(view: ClusterView): readonly ViewNode[] {
   const coordinator = coordinatorOf(view)?.node;
   const rank = ({ id }: ViewNode) => (id === coordinator ? 0 : 1);
-  const ready = holdersOf(view, roles.server).filter(isServing);
+  const ready = holdersOf(view, roles.server).filter(isReadyServer);
   return ready.map(({ member }) => member).toSorted((a, b) => rank(a) - rank(b) || byId(a, b));
 }
 
@@ -70,8 +70,11 @@ export function mayStay(view: ClusterView, member: ViewNode): boolean {
   return wanted === undefined ? !isLaptop(member) || view.nodes.every(isLaptop) : wanted === 'server';
 }
 
-/** Explains why a member's k3s version disqualifies it from any role, and how to fix that; empty for a supported or unknown version. */
-export function versionProblem(view: Pick<ClusterView, 'settings'>, member: Pick<ViewNode, 'facts'>): string {
+/** Explains why a member's k3s version disqualifies it from any role, and how to fix that; undefined for a supported or unknown version. */
+export function versionProblem(
+  view: Pick<ClusterView, 'settings'>,
+  member: Pick<ViewNode, 'facts'>,
+): string | undefined {
   const { minimumVersion } = settingsIn(view);
   const own = versionOf(member);
   const least = versionFrom(minimumVersion);
@@ -88,7 +91,7 @@ export function candidates(
   return view.nodes.filter(
     member =>
       member.capabilities.includes('k3s-node') &&
-      versionProblem(view, member) === '' &&
+      versionProblem(view, member) === undefined &&
       wantedRole(view, member) !== 'none' &&
       states.includes(member.state) &&
       member.ip !== '' &&
@@ -110,7 +113,7 @@ export function serverCandidates(
   const servers = readyServers(view);
   return candidates(view, states)
     .filter(member => mayStay(view, member))
-    .filter(member => servers.every(server => skewOf(versionOf(member), versionOf(server)) === ''))
+    .filter(member => servers.every(server => skewOf(versionOf(member), versionOf(server)) === undefined))
     .toSorted((a, b) => rank(a) - rank(b) || byId(a, b));
 }
 

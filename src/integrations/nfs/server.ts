@@ -122,7 +122,7 @@ async function runningAmong(host: Host, names: readonly string[]): Promise<reado
 const hasThreads = async (host: Host) => /^th [1-9]/m.test(await textOrEmpty(host, '/proc/net/rpc/nfsd'));
 
 /** Whether all parts of the server run. Starts no program, and never waits for the volume. */
-export async function isServing(host: Host): Promise<boolean> {
+export async function isExporting(host: Host): Promise<boolean> {
   const services = units.filter(name => name.endsWith('.service'));
   return (await runningAmong(host, services)).length === services.length && (await hasThreads(host));
 }

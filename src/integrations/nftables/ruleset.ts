@@ -63,8 +63,8 @@ export function rulesetText(policy: Policy): string {
     `delete table ${table}`,
     `table ${table} {`,
     ...chain('input', 'filter hook input priority filter', inputRules(policy)),
-    '  chain rations {',
-    ...rationRules(policy).map(rule => `    ${rule}`),
+    '  chain rate_limits {',
+    ...rateLimitRules(policy).map(rule => `    ${rule}`),
     '  }',
     ...chain('output', 'filter hook output priority filter', outputRules(policy)),
     ...(policy.kubernetes ? kubernetesChains(policy, policy.kubernetes) : []).flatMap(each => chain(...each)),
@@ -118,7 +118,7 @@ function outputRules(policy: Policy): readonly string[] {
       'tcp dport',
       guarded.filter(each => each.isRationed).map(({ number }) => number),
     ).flatMap(ports =>
-      toMembers.map(match => `${match} ${ports} ${request} meta skuid >= ${firstUserId} jump rations`),
+      toMembers.map(match => `${match} ${ports} ${request} meta skuid >= ${firstUserId} jump rate_limits`),
     ),
     ...insiders(policy, 'out').map(match => `${match} ${acceptance} accept`),
     // An address in a LAN proves little, because other sites use the same addresses. It is enough for a job, but not for a daemon of root.
@@ -136,8 +136,8 @@ function outputRules(policy: Policy): readonly string[] {
   ];
 }
 
-/** Loading the web page takes about ten connections. TCP repeats a request that is dropped. Accounts of other origin share one ration. */
-function rationRules({ userIds }: Policy): readonly string[] {
+/** Loading the web page takes about ten connections. TCP repeats a request that is dropped. Accounts of other origin share one limit. */
+function rateLimitRules({ userIds }: Policy): readonly string[] {
   const owners = [...userIds.toSorted((a, b) => a - b).map(uid => `meta skuid ${uid} `), ''];
   return owners.flatMap(owner => [`${owner}limit rate 5/second burst 30 packets return`, `${owner}drop`]);
 }

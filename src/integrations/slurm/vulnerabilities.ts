@@ -15,10 +15,12 @@ const mungeBackports = [
 /** The release of SLURM that has the fixes in deploy/slurm/patches. */
 const slurmFixedIn = '26.05.5';
 
-/** Says what is wrong with this version of the package `munge`; empty if nothing is. Pure. */
-export function mungeFault(version: string): string {
+/** Says what is wrong with this version of the package `munge`; undefined if nothing is. Pure. */
+export function mungeFault(version: string): string | undefined {
   const isFixed = byVersion(version, mungeFixedIn) >= 0 || mungeBackports.some(each => each.test(version));
-  return isFixed ? '' : `munge ${version} lets any user forge the credentials of root (CVE-2026-25506)`;
+  return isFixed
+    ? undefined
+    : `munge ${version} lets any user forge the credentials of root (CVE-2026-25506)`;
 }
 
 export const updateMunge = 'run "apt-get update && apt-get install munge"';
@@ -35,6 +37,6 @@ export async function vulnerabilitiesOn(host: Host): Promise<readonly Warning[]>
       'see "Replace the SLURM of the distribution" in software.md',
     ]);
   const fault = mungeFault(installed.get('munge')?.version ?? mungeFixedIn);
-  if (fault !== '') warnings.push([fault, updateMunge]);
+  if (fault !== undefined) warnings.push([fault, updateMunge]);
   return warnings;
 }

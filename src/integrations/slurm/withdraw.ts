@@ -21,9 +21,9 @@ import { files, folders } from './names.ts';
  * Stops SLURM and deletes its files, if ClusterOS configured SLURM. Resolves with a message that lists the job steps still running, or an
  * empty string if there are none.
  */
-export async function withdrawSlurm(host: Host): Promise<string> {
+export async function withdrawSlurm(host: Host): Promise<string | undefined> {
   const isGenerated = async (path: string) => isOurs(await textOrEmpty(host, path));
-  if (!(await isGenerated(files.slurmConf))) return '';
+  if (!(await isGenerated(files.slurmConf))) return undefined;
   const left = await endSteps(host);
   await stopDaemon(host, slurmd);
   await stopDaemon(host, slurmctld);
@@ -45,7 +45,7 @@ export async function withdrawSlurm(host: Host): Promise<string> {
     await restoreOriginal(host, path);
   await unmaskUnits(host);
   if (hadAccounting) await unmaskUnits(host, accountingUnits);
-  return left.length === 0 ? '' : `some job steps are still running: ${left.join(', ')}`;
+  return left.length === 0 ? undefined : `some job steps are still running: ${left.join(', ')}`;
 }
 
 /**

@@ -1,5 +1,5 @@
 // Applies the commands that open, advance and stop operations.
-import { blockerOf, refusalOf } from '../claims.ts';
+import { enforcedBlockerOf, refusalOf } from '../claims.ts';
 import { endedOperationsMax } from '../limits.ts';
 import type { Operation } from '../operations.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -26,8 +26,8 @@ export function openOperation(
   command: CommandOf<'open-operation'>,
   index: number,
 ): Change {
-  const { kind: _kind, operation: kind, steps, atMs, ...subject } = command;
-  const { node, token, role } = subject;
+  const { kind: _kind, operation: kind, steps, atMs, ...target } = command;
+  const { node, token, role } = target;
   if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
   const isSame = (each: Operation) =>
     each.outcome === 'running' &&
@@ -35,12 +35,12 @@ export function openOperation(
     each.token === token &&
     each.node === node &&
     each.role === role &&
-    (kind !== 'recover' || JSON.stringify(each.spec) === JSON.stringify(subject.spec));
+    (kind !== 'recover' || JSON.stringify(each.spec) === JSON.stringify(target.spec));
   if (state.operations.some(isSame)) return 'already-running';
   // A move is in the settings already. It waits for the others instead.
-  if (kind !== 'move-storage' && refusalOf(state, { ...subject, kind })) return 'conflict';
+  if (kind !== 'move-storage' && refusalOf(state, { ...target, kind })) return 'conflict';
   const operation: Operation = {
-    ...subject,
+    ...target,
     id: index,
     kind,
     steps: steps.map(name => ({ name, state: 'pending', detail: '' })),
@@ -63,25 +63,23 @@ export function advanceOperation(state: ClusterState, command: CommandOf<'advanc
   if (!operation) return 'unknown-operation';
   if (operation.outcome !== 'running') return 'already-ended';
   const { steps, members, outcome, reason } = command;
-  // The leader may have let two operations begin from the same view. A reboot asks again on its member, unless it is forced.
+  // The leader may have let two operations begin from the same view.
   const isBlocked = steps.some(
-    ({ state: next }, at) => next === 'running' && blockerOf(state, operation, at),
+    ({ state: next }, at) => next === 'running' && enforcedBlockerOf(state, operation, at),
   );
-  if (isBlocked && operation.kind !== 'reboot') return 'conflict';
+  if (isBlocked) return 'conflict';
   const closedAtMs = outcome === 'running' ? 0 : command.atMs;
   return replaced(state, { ...operation, ...(members && { members }), steps, outcome, reason, closedAtMs });
 }
 
 export function stopOperation(
   state: ClusterState,
-  { id, reason, detail, atMs }: CommandOf<'stop-operation'>,
+  { id, reason, detail }: CommandOf<'stop-operation'>,
 ): Change {
   const operation = state.operations.find(each => each.id === id);
   if (!operation) return 'unknown-operation';
   if (operation.outcome !== 'running') return 'already-ended';
-  // The leader lifts the drain of a reboot that has ended, so nothing else is left to put back.
-  if (operation.kind === 'reboot')
-    return { operations: endOperations(state, each => each === operation, reason, atMs) };
+
   return replaced(state, { ...operation, stop: { reason, detail } });
 }
 

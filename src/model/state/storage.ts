@@ -11,7 +11,8 @@ const copy = place.extend({
   /** The log index that placed the copy. */
   id: count,
   /** The two copies differ in this, so that one member can have both during a move. */
-  slot: z.literal([0, 1]),
+  /** Which of a member's two DRBD devices has the copy. */
+  deviceIndex: z.literal([0, 1]),
   /** The mark that the member has last left on its disk; 0 for none. An earlier image of that disk lacks it. */
   stamp: count,
 });
@@ -104,7 +105,7 @@ function changedVolume(
       name,
       sizeGib,
       isNew: true,
-      server: { ...place, id, slot: 0, stamp: 0 },
+      server: { ...place, id, deviceIndex: 0, stamp: 0 },
       isStandbyCurrent: false,
       replaced: [],
       kept: [],
@@ -137,7 +138,7 @@ function changedVolume(
     case 'place-standby':
       return {
         ...volume,
-        standby: { ...change.place, id, slot: server.slot === 0 ? 1 : 0, stamp: 0 },
+        standby: { ...change.place, id, deviceIndex: server.deviceIndex === 0 ? 1 : 0, stamp: 0 },
         isStandbyCurrent: false,
         replaced: standby ? [...replaced, standby] : replaced,
       };

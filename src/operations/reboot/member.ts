@@ -4,14 +4,15 @@ import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
-import { rebootsIn, stepOf } from '../../model/operations.ts';
+import { type Reboot, rebootsIn, stepOf } from '../../model/operations.ts';
 import { homeDisruptions, isServed, isStandbyExcused } from '../../model/placement.ts';
-import type { Condition } from '../../model/report.ts';
+import type { Condition, ServiceReport } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import { ageMsOf } from '../../model/time.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { readyReport } from '../../reconcile/reconciler.ts';
 import { obstacleTo, rebootTimeoutMs } from './reboot.ts';
 
 /** What a member asks once more before it stops. */
@@ -22,19 +23,11 @@ export const quorums = [
 
 /** The server needs only seconds to go on alone, so even a forced reboot waits for it, but no longer than this. */
 const storageWaitMs = 120_000;
-const storageObstacle = (view: ClusterView) =>
+const storageObstacle = (view: ClusterView): string | undefined =>
   view.storage.volume?.isStandbyCurrent && isStandbyExcused(view) && isServed(view)
     ? 'the server of the shared folders still waits for the second copy'
-    : '';
+    : undefined;
 
-const ready = {
-  service: 'reboot',
-  role: 'reboot',
-  state: 'ready',
-  step: '',
-  reason: '',
-  detail: '',
-} as const;
 /** Disappears with the reboot. */
 const pendingFile = '/run/clusteros-reboot';
 
@@ -44,54 +37,68 @@ export const rebootController = ({ dataDir, isOnLoopback }: Pick<Context, 'dataD
 function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
   /** Contains the cluster and the ID of the last reboot that this member began, and the wall-clock time at which it did. */
   const begunFile = `${dataDir}/reboot`;
-  let isWaiting = false;
-  let asked = '';
-  let due = { name: '', atMs: 0 };
-  const reboot = async (host: Host, name: string) => {
+  let hasTurn = false;
+  /** The reboot that this process has asked systemd for. */
+  let requested: string | undefined;
+  /** The reboot whose turn this process has last seen, and since when. */
+  let due: { readonly name: string; readonly sinceMs: number } | undefined;
+
+  async function requestReboot(host: Host, name: string): Promise<void> {
     // Unlike "systemctl reboot", this does not go through logind, where a user's session could refuse it.
     await systemctl(host, 'start', '--no-block', '--job-mode=replace-irreversibly', 'reboot.target');
-    asked = name;
-  };
+    requested = name;
+  }
+
+  async function follow(host: Host, name: string, ageMs: number): Promise<Partial<ServiceReport>> {
+    const isPending = (await textOf(host, pendingFile)) === name;
+    // An agent that crashed before it could ask for the reboot asks now.
+    if (isPending && requested !== name) await requestReboot(host, name);
+    const conditions: Condition[] = isPending ? [] : ['rebooted'];
+    if (ageMs >= rebootTimeoutMs) conditions.push('overdue');
+    return { conditions };
+  }
+
+  /** Resolves with undefined if there is nothing to report. @throws ServiceError */
+  async function advance(
+    host: Host,
+    view: ClusterView,
+    operation: Reboot,
+  ): Promise<Partial<ServiceReport> | undefined> {
+    const name = `${view.clusterId}/${operation.id}`;
+    const [begun, atMs] = (await textOrEmpty(host, begunFile)).split(' ');
+    if (begun === name) return await follow(host, name, ageMsOf(view, Number(atMs)));
+    const own = view.nodes.find(each => each.id === view.self.id);
+    // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
+    const isConfirmed = view.isCurrent || own?.standing === 'observer';
+    if (!own || !isConfirmed || operation.stop) return undefined;
+    if (due?.name !== name) due = { name, sinceMs: view.nowMs };
+    const waitsForStorage = view.nowMs - due.sinceMs < storageWaitMs;
+    // This agent may have been cut off since the leader decided.
+    const obstacle =
+      obstacleTo(view, quorums, operation, own) ?? (waitsForStorage ? storageObstacle(view) : undefined);
+    if (obstacle !== undefined)
+      return { state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) };
+    if (isOnLoopback) {
+      const detail = `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`;
+      throw new ServiceError('cannot-reboot', detail, { isPermanent: true });
+    }
+    await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
+    await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });
+    await requestReboot(host, name);
+    return {};
+  }
+
   return {
     name: 'reboot',
-    isRestless: () => isWaiting,
+    needsPassSoon: () => hasTurn,
     async pass(host, view) {
       const operation = rebootsIn(view).find(({ node }) => node === view.self.id);
-      isWaiting = operation !== undefined && ['reboot', 'check'].includes(stepOf(operation));
-      if (!operation || !isWaiting) return [];
-      const { id } = operation;
-      const name = `${view.clusterId}/${id}`;
-      const report = { ...ready, token: id };
+      hasTurn = operation !== undefined && ['reboot', 'check'].includes(stepOf(operation));
+      if (!operation || !hasTurn) return [];
+      const report = { ...readyReport('reboot', 'reboot'), token: operation.id };
       try {
-        const [begun, atMs] = (await textOrEmpty(host, begunFile)).split(' ');
-        if (begun === name) {
-          const isPending = (await textOf(host, pendingFile)) === name;
-          // An agent that crashed before it could ask for the reboot asks now.
-          if (isPending && asked !== name) await reboot(host, name);
-          const isOverdue = ageMsOf(view, Number(atMs)) >= rebootTimeoutMs;
-          const conditions: Condition[] = isPending ? [] : ['rebooted'];
-          return [{ ...report, conditions: isOverdue ? [...conditions, 'overdue'] : conditions }];
-        }
-        // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
-        const own = view.nodes.find(each => each.id === view.self.id);
-        if (!own || (!view.isCurrent && own.standing !== 'observer')) return [];
-        if (due.name !== name) due = { name, atMs: view.nowMs };
-        // This agent may have been cut off since the leader decided.
-        const obstacle =
-          obstacleTo(view, quorums, operation, own) ||
-          (view.nowMs - due.atMs < storageWaitMs ? storageObstacle(view) : '');
-        if (obstacle !== '')
-          return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
-        if (isOnLoopback)
-          throw new ServiceError(
-            'cannot-reboot',
-            `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`,
-            { isPermanent: true },
-          );
-        await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
-        await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });
-        await reboot(host, name);
-        return [report];
+        const change = await advance(host, view, operation);
+        return change ? [{ ...report, ...change }] : [];
       } catch (error) {
         const { reason, message } = serviceErrorFrom(error);
         const detail = oneLine(`cannot reboot: ${message}`);

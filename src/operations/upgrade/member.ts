@@ -66,7 +66,7 @@ export class MemberSteps implements RoleGroup {
     this.#startedAtMs = parts.nowMs();
   }
 
-  isRestless(): boolean {
+  needsPassSoon(): boolean {
     return this.#isUpgrading;
   }
 
@@ -268,7 +268,7 @@ export class MemberSteps implements RoleGroup {
     const formerGpus = Number(await this.#read(host, 'gpus'));
     if (gpus < formerGpus) return [[], `only ${gpus} of ${formerGpus} GPUs work: run "clusterctl gpu list"`];
     const problem = await jobProblem(host, view);
-    if (problem !== '') return [[], `the test job failed: ${problem}`];
+    if (problem !== undefined) return [[], `the test job failed: ${problem}`];
     return [['passed']];
   }
 
@@ -317,13 +317,13 @@ async function k3sWayBack(
 }
 
 /** Starts a task through slurmd. It needs no allocation, because the member may be drained, or full for days (srun(1), --no-allocate). */
-async function jobProblem(host: Host, { self, assignments }: ClusterView): Promise<string> {
+async function jobProblem(host: Host, { self, assignments }: ClusterView): Promise<string | undefined> {
   if (!assignments.some(each => each.node === self.id && each.service === 'slurm' && each.role === 'worker'))
-    return '';
+    return undefined;
   const { exitCode, stderr } = await host.run(
     'srun',
     ['--no-allocate', `--nodelist=${self.name}`, '--chdir=/', '--export=NONE', '/bin/true'],
     { timeoutMs: 60_000 },
   );
-  return exitCode === 0 ? '' : stderr.trim().split('\n').at(-1) || `srun exited with ${exitCode}`;
+  return exitCode === 0 ? undefined : stderr.trim().split('\n').at(-1) || `srun exited with ${exitCode}`;
 }

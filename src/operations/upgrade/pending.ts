@@ -58,6 +58,6 @@ export async function securityUpdates(host: Host): Promise<readonly Change[]> {
     ours.map(({ name }) => name),
   );
   const offered = await offeredRecords(host, ours.map(targetOf));
-  const needsPerson = (change: Change) => isOurs(change.name) && brokenRule(change, updates) !== '';
+  const needsPerson = (change: Change) => isOurs(change.name) && brokenRule(change, updates) !== undefined;
   return updates.filter(each => hasSecurityFix(each, installed, offered) && !needsPerson(each));
 }

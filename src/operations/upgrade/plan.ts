@@ -37,8 +37,8 @@ function withoutK3sLead(surveys: ReadonlyMap<string, Survey>): ReadonlyMap<strin
   );
 }
 
-/** Members must get the same version of ClusterOS, and of each minor release of k3s. Returns why they would not; empty if they would. */
-function disagreementIn(changes: readonly Change[]): string {
+/** Members must get the same version of ClusterOS, and of each minor release of k3s. Returns why they would not; undefined if they would. */
+function disagreementIn(changes: readonly Change[]): string | undefined {
   const ours = changes.filter(({ name }) => name === 'clusteros' || name === 'clusteros-k3s');
   const groups = Map.groupBy(ours, each => (isK3sUpdate(each) ? k3sMinorOf(each.to) : each.name));
   for (const same of groups.values()) {
@@ -46,27 +46,27 @@ function disagreementIn(changes: readonly Change[]): string {
     if (versions.size > 1)
       return `the members would get different versions of ${same[0]?.name} (${[...versions].join(', ')}): give them the same apt source`;
   }
-  return '';
+  return undefined;
 }
 
 /** Whether a frozen change suits a member, which may have been offline. A step between other minor releases of k3s does not. */
 export const suits = (change: Change, installed: string): boolean =>
   !isK3sUpdate(change) || [change.from, change.to].map(k3sMinorOf).includes(k3sMinorOf(installed));
 
-/** Returns the version rule that a change breaks; empty if there is none. */
-export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string {
-  if (from === '') return '';
+/** Returns the version rule that a change breaks; undefined if there is none. */
+export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string | undefined {
+  if (from === '') return undefined;
   if (name === 'base-files' && Number.parseInt(from, 10) !== Number.parseInt(to, 10))
     return 'its apt sources lead to another release of the distribution: see "Move to the next release" in software.md';
   if (/^(slurm(d|ctld|dbd)|clusteros-slurm)$/.test(name) && releaseOf(from) !== releaseOf(to))
     return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in software.md`;
-  if (name !== 'clusteros-k3s') return '';
+  if (name !== 'clusteros-k3s') return undefined;
   const before = versionFrom(`v${from}`);
   const after = versionFrom(`v${to}`);
   if (before && after && after.minor > before.minor + 1)
     return `k3s must not skip a minor release: install 1.${before.minor + 1} before ${to}, as in "Upgrade k3s" in kubernetes.md`;
   // A new ClusterOS may support more releases than this one knows.
-  return all.some(each => each.name === 'clusteros') ? '' : unsupportedText(after);
+  return all.some(each => each.name === 'clusteros') ? undefined : unsupportedText(after);
 }
 
 /**
@@ -91,7 +91,7 @@ export function planFrom(
     if (rule) return { refused: `cannot upgrade ${member}: ${rule}` };
   }
   const disagreement = disagreementIn(found);
-  if (disagreement !== '') return { refused: disagreement };
+  if (disagreement !== undefined) return { refused: disagreement };
   // The other members' k3s could get ahead of a server that is left out.
   const [failure] = failures.values();
   if (failure && (surveys.size === 0 || found.some(changesK3sMinor))) return { refused: failure };

@@ -1,340 +1,225 @@
 // Runs on the leader, and moves the members through an upgrade one at a time (README.md). Pure.
 
-import { disruptions, type Services, workLeft } from '../../model/availability.ts';
-import { conflictText, userOfUptime } from '../../model/claims.ts';
+import { disruptions, type Services } from '../../model/availability.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
-import { rebootsIn } from '../../model/operations.ts';
-import type { Condition } from '../../model/report.ts';
-import { hasCondition } from '../../model/report.ts';
 import { oneLine } from '../../model/service-error.ts';
-import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
+import type { Upgrade } from '../../model/state/upgrade.ts';
 import { isLaptop } from '../../model/tags.ts';
-import { ageMsOf, isRecent } from '../../model/time.ts';
-import { service, upgradeRoles } from '../../model/upgrade.ts';
+import { ageMsOf } from '../../model/time.ts';
+import { service } from '../../model/upgrade.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
-import { isBeingUpgraded, problemOf, rebootOperation, rebootTimeoutMs } from '../reboot/reboot.ts';
-import { changesK3sMinor, membersBehind, passingDisruptions } from './plan.ts';
+import { rebootOperation, rebootTimeoutMs } from '../reboot/reboot.ts';
+import { membersBehind } from './plan.ts';
+import {
+  absenceBefore,
+  checkProblem,
+  isHeldUp,
+  type Member,
+  observeRollout,
+  type Rollout,
+  stopObstacle,
+  turnObstacle,
+  workOn,
+} from './turns.ts';
 
 /** How long the others wait for a member's jobs, and for its pods and roles. */
 const patienceMs = { drain: 60_000, evacuate: 600_000 };
-/** Time until a skipped member that takes jobs again gets its next turn. */
-const skipMs = 600_000;
-/** An upgrade does not wait longer for a member that is away. It can be short, because the member catches up when it returns. */
-const absenceMs = 60_000;
 
-interface Member extends UpgradeProgress {
-  readonly node: ViewNode;
-  /** What the member itself says about this step. */
-  readonly says: string;
-  readonly has: (condition: Condition) => boolean;
-}
+/** The member's next step. It keeps its value of `reboots` unless this has one. */
+type Move = { readonly to: Member['step']; readonly detail?: string | undefined; readonly reboots?: boolean };
 
-class Rollout {
-  readonly #view: ClusterView;
-  readonly #services: Services;
-  readonly #upgrade: Upgrade;
-  /** In the order of their turns. */
-  readonly #members: readonly Member[];
-  readonly #active: Member | undefined;
+/** What ends a step; undefined if the member stays there. */
+type Rule = (rollout: Rollout, member: Member) => Move | 'open-reboot' | undefined;
 
-  constructor(view: ClusterView, services: Services, upgrade: Upgrade) {
-    this.#view = view;
-    this.#services = services;
-    this.#upgrade = upgrade;
-    const members = view.nodes.flatMap(node => {
-      const progress = upgrade.members[node.id];
-      if (!progress) return [];
-      const report = node.reports.find(
-        each =>
-          isHere(node) &&
-          each.service === service &&
-          each.role === upgradeRoles.step &&
-          each.token === progress.token,
-      );
-      return {
-        ...progress,
-        node,
-        says: report?.detail ?? '',
-        has: (condition: Condition) => hasCondition(report, condition),
-      };
-    });
-    // The canary should be healthy, so that a failure means something, and should have few roles, so that a failure costs little.
-    const weight = ({ node }: Member) =>
-      (problemOf(view, node) === '' ? 0 : 100) +
-      Number(node.standing === 'voter') +
-      view.assignments
-        .filter(each => each.node === node.id)
-        .reduce((sum, { exclusive }) => sum + (exclusive ? 10 : 1), 0);
-    this.#members = members.toSorted(
-      (a, b) => weight(a) - weight(b) || a.node.name.localeCompare(b.node.name),
-    );
-    this.#active = members.find(
-      ({ node, step }) => step === 'drain' || step === 'rollback' || isBeingUpgraded(view, node),
-    );
-  }
-
-  decisions(): Decision[] {
-    const { id, state, untilMs } = this.#upgrade;
-    if (state === 'done') return this.#catchUp();
-    const progress = this.#members.flatMap(member => this.#progressOf(member));
-    if (progress.length > 0 || state !== 'running') return progress;
-    const isPutOff = (member: Member) =>
-      ['download', 'queued'].includes(member.step) && this.#waitsLong(member);
-    if (this.#members.every(each => each.step === 'done' || isPutOff(each)))
-      return [{ kind: 'steer-upgrade', id, state: 'done' }];
-    if (untilMs > 0 && this.#view.wallMs >= untilMs && !this.#isAfterWindow && !this.#active)
-      return [{ kind: 'steer-upgrade', id, state: 'aborted' }];
-    const waiting = (['busy', 'queued'] as const).flatMap(step =>
-      this.#members.filter(each => each.step === step),
-    );
-    const next = waiting.find(member => this.#obstacleTo(member) === '');
-    return next ? this.#move(next, next.reboots ? 'drain' : 'install') : [];
-  }
-
-  /** Whether this upgrade catches up on a scheduled one whose window has closed. It then reboots nobody. */
-  get #isAfterWindow(): boolean {
-    const { untilMs, atMs } = this.#upgrade;
-    return untilMs > 0 && atMs >= untilMs;
-  }
-
-  #catchUp(): Decision[] {
-    const { changes, saved, untilMs } = this.#upgrade;
-    const behind = this.#members.filter(({ step }) => step !== 'done');
-    if (behind.every(each => this.#absenceBefore(each) !== undefined)) return [];
-    return [{ kind: 'start-upgrade', changes, saved, untilMs, nodes: behind.map(({ node }) => node.id) }];
-  }
-
-  /** How long the member has been away, or one that it must wait for; undefined if no absence holds it up. */
-  #absenceBefore(member: Member): number | undefined {
-    if (!isHere(member.node)) return member.node.awayMs;
-    const all = [
-      ...passingDisruptions(this.#view, this.#services, member.node).map(({ awayMs }) => awayMs),
-      ...this.#serversBefore(member).map(each => this.#absenceBefore(each)),
-    ].filter(each => each !== undefined);
-    return all.length === 0 ? undefined : Math.max(...all);
-  }
-
-  #waitsLong(member: Member, limitMs = absenceMs): boolean {
-    return (this.#absenceBefore(member) ?? 0) >= limitMs;
-  }
-
-  /** A kubelet must never be newer than a server (kubernetes.io, version skew policy). */
-  #serversBefore({ node }: Member): readonly Member[] {
-    const isServer = ({ id }: ViewNode) =>
-      this.#view.assignments.some(
-        each => each.node === id && each.service === 'k3s' && each.role === 'server',
-      );
-    if (isServer(node) || !this.#upgrade.changes.some(({ name }) => name === 'clusteros-k3s')) return [];
-    return this.#members.filter(each => isServer(each.node) && each.step !== 'done');
-  }
-
-  #move({ node, reboots: before }: Member, step: Member['step'], detail = '', reboots = before): Decision[] {
-    return [
-      {
-        kind: 'advance-upgrade',
-        id: this.#upgrade.id,
-        node: node.id,
-        step,
-        reboots,
-        detail: oneLine(detail),
-      },
-    ];
-  }
-
-  #disruptionOf(member: Member): string {
-    if (!isHere(member.node)) return 'offline';
-    const reboot = rebootsIn(this.#view).find(({ steps }) => steps[0]?.state === 'done');
-    if (reboot) return 'waiting for a reboot that an operator has requested';
-    const user = userOfUptime(this.#view, member.node.id);
-    if (user) return conflictText(user);
-    return passingDisruptions(this.#view, this.#services, member.node)[0]?.text ?? '';
-  }
-
-  #workOn({ node }: Member): string {
-    return workLeft(this.#view, this.#services, node)
-      .map(({ text }) => text)
-      .join('; ');
-  }
-
-  /** Returns why a member must not begin its turn now; empty if it may. */
-  #obstacleTo(member: Member): string {
-    const { node, step, detail, atMs } = member;
-    if (step === 'busy' && node.drain?.phase !== 'drained')
-      return this.#workOn(member) || 'waiting for its jobs';
-    if (step === 'queued' && detail !== '' && isRecent(this.#view, atMs, skipMs))
-      return `skipped for now: ${detail}`;
-    const first =
-      this.#active ??
-      this.#members.find(each => each.step === 'download' && isHere(each.node)) ??
-      this.#serversBefore(member)[0];
-    if (first) return `waiting for ${first.node.name}`;
-    // The leader may start such a reboot from the same view.
-    const isRebootDue = rebootsIn(this.#view).some(each =>
-      this.#view.nodes.some(other => other.id === each.node && isHere(other)),
-    );
-    return isRebootDue ? 'waiting for a reboot that an operator has requested' : this.#disruptionOf(member);
-  }
-
-  #progressOf(member: Member): Decision[] {
-    const { node, step, has, says, reboots } = member;
-    if (step === 'busy' || step === 'drain' || step === 'evacuate') return this.#drainProgress(member, step);
-    if (step === 'download') return this.#downloadProgress(member);
-    if (step === 'queued' && reboots && this.#isAfterWindow)
-      return this.#move(member, 'done', 'the rest needs a reboot, which waits for the next window');
-    if (step === 'rollback') {
-      // Its watchdog does not need the cluster. Later upgrades must not wait for a machine that may never return.
-      const outcome = has('rolled-back')
-        ? says
-        : node.awayMs >= 2 * rebootTimeoutMs && 'It may not have been rolled back';
-      return outcome === false
-        ? []
-        : this.#move(member, 'failed', `${member.detail.slice(0, 180)}. ${outcome}`);
-    }
-    if (!isBeingUpgraded(this.#view, node)) return [];
-    if (has('failed')) return this.#move(member, 'rollback', says);
-    if (node.awayMs >= rebootTimeoutMs)
-      // A closed lid says nothing about the update. Any other machine may have been broken by it.
-      return isLaptop(node) && !reboots
-        ? this.#move(member, 'queued')
-        : this.#move(member, 'rollback', 'the machine has not come back');
-    // It has not begun, because another member has gone since its turn was decided.
-    if (step === 'install' && has('downloaded') && isHere(node) && this.#waitsLong(member))
-      return this.#move(member, 'queued');
-    if (step === 'install') return has('installed') ? this.#move(member, reboots ? 'reboot' : 'check') : [];
-    if (step === 'reboot') return this.#rebootProgress(member);
-    if (step === 'confirm') {
-      if (!has('confirmed')) return [];
-      return has('reboots') && !reboots
-        ? this.#move(member, 'queued', '', true)
-        : this.#move(member, 'done', says);
-    }
-    const problem = this.#checkProblem(member);
-    if (problem === '') return this.#move(member, 'confirm');
-    return has('overdue') ? this.#move(member, 'rollback', problem) : [];
-  }
-
-  #downloadProgress(member: Member): Decision[] {
-    const { has, says } = member;
+/** The steps of one member, in their order. Only `decideNextTurn` lets a member go on from `queued` or `busy`. */
+const steps: Readonly<Record<Member['step'], Rule>> = {
+  download({ upgrade }, { has, says }) {
     // Nobody watches a scheduled upgrade, so one full disk must not keep security updates from all members.
-    const isScheduled = this.#upgrade.untilMs > 0;
     if (has('failed'))
-      return this.#move(member, isScheduled ? 'done' : 'failed', `${says}. Nothing was installed there`);
-    if (!has('downloaded')) return [];
-    const isDone = has('current') && !has('reboots');
-    return this.#move(member, isDone ? 'done' : 'queued', isDone ? says : '', has('reboots'));
-  }
+      return { to: isScheduled(upgrade) ? 'done' : 'failed', detail: `${says}. Nothing was installed there` };
+    if (!has('downloaded')) return undefined;
+    if (has('current') && !has('reboots')) return { to: 'done', detail: says, reboots: false };
+    return { to: 'queued', reboots: has('reboots') };
+  },
 
-  #checkProblem({ node, has, says }: Member): string {
-    if (!isHere(node)) return 'the agent does not respond';
-    return problemOf(this.#view, node) || (has('passed') ? '' : says || 'the test job has not run');
-  }
+  queued({ upgrade }, { reboots }) {
+    if (!reboots || !isAfterWindow(upgrade)) return undefined;
+    return { to: 'done', detail: 'the rest needs a reboot, which waits for the next window' };
+  },
 
-  #drainProgress(member: Member, step: 'busy' | 'drain' | 'evacuate'): Decision[] {
-    const { node, atMs } = member;
-    if (this.#upgrade.state !== 'running') return this.#move(member, 'queued');
-    if (step === 'busy') return this.#waitsLong(member) ? this.#move(member, 'queued') : [];
-    const isDrained = node.drain?.phase === 'drained' && (step === 'drain' || service in reasonsOf(node));
-    const disruption = this.#disruptionOf(member);
-    if (isDrained && disruption === '') return this.#move(member, step === 'drain' ? 'evacuate' : 'install');
-    if (isHere(node) && ageMsOf(this.#view, atMs) < patienceMs[step]) return [];
-    const mayStay =
-      step === 'drain' &&
-      this.#members.filter(each => each.step === 'busy').length < this.#view.nodes.length / 3;
-    return this.#move(member, mayStay ? 'busy' : 'queued', this.#workOn(member) || disruption);
-  }
+  drain: whileRunning((rollout, member) => {
+    if (mayStop(rollout, member)) return { to: 'evacuate' };
+    if (isWorthWaiting(rollout, member, patienceMs.drain)) return undefined;
+    const busy = rollout.members.filter(({ step }) => step === 'busy');
+    const mayStayDrained = busy.length < rollout.view.nodes.length / 3;
+    return { to: mayStayDrained ? 'busy' : 'queued', detail: whyNotStopped(rollout, member) };
+  }),
 
-  #rebootProgress(member: Member): Decision[] {
-    const { node, token } = member;
-    const operation = this.#view.operations.findLast(
-      each =>
-        each.kind === 'reboot' && each.node === node.id && (each.id > token || each.outcome === 'running'),
-    );
-    if (operation?.outcome === 'done') return this.#move(member, 'check');
-    if (operation?.outcome === 'failed')
-      return this.#move(
-        member,
-        'rollback',
-        `the reboot failed: ${operation.steps.find(({ state }) => state === 'failed')?.detail ?? operation.reason}`,
-      );
+  busy: whileRunning((rollout, member) => (isHeldUp(rollout, member) ? { to: 'queued' } : undefined)),
+
+  evacuate: whileRunning((rollout, member) => {
+    const isEvacuated = service in reasonsOf(member.node) && mayStop(rollout, member);
+    if (isEvacuated) return { to: 'install' };
+    if (isWorthWaiting(rollout, member, patienceMs.evacuate)) return undefined;
+    return { to: 'queued', detail: whyNotStopped(rollout, member) };
+  }),
+
+  install: unlessBroken((rollout, member) => {
+    const { node, has, reboots } = member;
+    // It has not begun, because another member has gone since its turn was decided.
+    if (has('downloaded') && isHere(node) && isHeldUp(rollout, member)) return { to: 'queued' };
+    if (!has('installed')) return undefined;
+    return { to: reboots ? 'reboot' : 'check' };
+  }),
+
+  reboot: unlessBroken((rollout, member) => {
+    const operation = rebootOf(rollout.view, member);
+    if (operation?.outcome === 'running') return undefined;
+    if (operation?.outcome === 'done') return { to: 'check' };
+    if (operation?.outcome === 'failed') {
+      const why = operation.steps.find(({ state }) => state === 'failed')?.detail ?? operation.reason;
+      return { to: 'rollback', detail: `the reboot failed: ${why}` };
+    }
     // It must not stay drained for as long as another member is away.
-    if (!operation && isHere(node) && this.#waitsLong(member, rebootTimeoutMs))
-      return this.#move(member, 'queued');
-    if (operation || this.#disruptionOf(member) !== '') return [];
-    const force = disruptions(this.#view, this.#services, node).length > 0;
-    return [{ kind: 'open-operation', ...rebootOperation({ force }), node: node.id }];
-  }
+    if (isHere(member.node) && isHeldUp(rollout, member, rebootTimeoutMs)) return { to: 'queued' };
+    return stopObstacle(rollout, member) === undefined ? 'open-reboot' : undefined;
+  }),
 
-  #detailOf(member: Member): string {
-    const { step, node, detail, says } = member;
-    if (step === 'done' || step === 'failed' || step === 'rollback') return detail;
-    if (!isHere(node)) return 'offline';
-    if (step === 'queued' || step === 'busy')
-      return ['running', 'done'].includes(this.#upgrade.state) ? this.#obstacleTo(member) : '';
-    if (step === 'drain' || step === 'evacuate') return this.#workOn(member) || this.#disruptionOf(member);
-    return step === 'check' ? this.#checkProblem(member) : says;
-  }
+  check: unlessBroken((rollout, member) => {
+    const problem = checkProblem(rollout, member);
+    if (problem === undefined) return { to: 'confirm' };
+    return member.has('overdue') ? { to: 'rollback', detail: problem } : undefined;
+  }),
 
-  status() {
-    const { state, saved } = this.#upgrade;
-    const failed = this.#members.find(({ step }) => step === 'failed' || step === 'rollback');
-    const open = this.#members.filter(({ step }) => step !== 'done');
-    const shown = this.#active ?? open.find(({ step }) => step !== 'queued') ?? open[0];
-    const now =
-      shown && state === 'running'
-        ? `; ${[`${shown.node.name} is at the step ${shown.step}`, this.#detailOf(shown)].filter(Boolean).join(': ')}`
-        : '';
-    const names = open.map(({ node }) => node.name).sort();
-    const later =
-      state === 'done' && open.length > 0
-        ? `; ${names.join(', ')} will catch up when the members that are offline return`
-        : '';
-    const notes = this.#members
-      .filter(({ step, detail }) => step === 'done' && detail !== '')
-      .slice(0, 2)
-      .map(({ node, detail }) => `; ${node.name}: ${detail}`);
-    const k3s = this.#upgrade.changes.some(changesK3sMinor)
-      ? ' A Kubernetes server goes back to its old minor release only with the snapshot: see "Upgrade k3s" in kubernetes.md.'
-      : '';
-    const fixes: Partial<Record<typeof state, string>> = {
-      paused: 'Run "clusterctl upgrade resume" or "clusterctl upgrade abort".',
-      failed: `Run "clusterctl logs ${failed?.node.name ?? 'MEMBER'} upgrade". Then run "clusterctl upgrade" for newer versions, "clusterctl upgrade resume" to try these again, or "clusterctl upgrade abort".${k3s}`,
-    };
-    return {
-      state,
-      summary: failed
-        ? `stopped at ${failed.node.name}: ${failed.detail}`
-        : `${this.#members.length - open.length} of ${this.#members.length} members done${now}${later}${notes.join('')}`,
-      fix:
-        failed?.step === 'rollback' && !isHere(failed.node)
-          ? `${failed.node.name} rolls itself back within ten minutes. If it stays away, switch it off and on, or remove it.`
-          : (fixes[state] ?? ''),
-      members: this.#members
-        .map(each => ({ member: each.node.name, step: each.step, detail: this.#detailOf(each) }))
-        .sort((a, b) => a.member.localeCompare(b.member)),
-      saved: [...saved],
-    };
-  }
+  confirm: unlessBroken((_rollout, { has, says, reboots }) => {
+    if (!has('confirmed')) return undefined;
+    const needsSecondTurn = has('reboots') && !reboots;
+    return needsSecondTurn ? { to: 'queued', reboots: true } : { to: 'done', detail: says };
+  }),
+
+  rollback(_rollout, { node, has, says, detail }) {
+    const cause = detail.slice(0, 180);
+    if (has('rolled-back')) return { to: 'failed', detail: `${cause}. ${says}` };
+    // Its watchdog does not need the cluster. Later upgrades must not wait for a machine that may never return.
+    if (node.awayMs >= 2 * rebootTimeoutMs)
+      return { to: 'failed', detail: `${cause}. It may not have been rolled back` };
+    return undefined;
+  },
+
+  failed: () => undefined,
+
+  done: () => undefined,
+};
+
+/** For a step before the installation. If the upgrade stops, the member takes jobs again. */
+function whileRunning(rule: Rule): Rule {
+  return (rollout, member) =>
+    rollout.upgrade.state === 'running' ? rule(rollout, member) : { to: 'queued' };
 }
 
-/** The owner `updates` only keeps new jobs away. Under the owner `upgrade`, the member counts as stopped, and gives up its pods and roles. */
-function drainsOf({ members }: Upgrade, node: ViewNode): Decision[] {
-  const { step = 'done', reboots = false } = members[node.id] ?? {};
-  const stops = reboots && ['evacuate', 'install', 'reboot', 'check', 'confirm', 'rollback'].includes(step);
-  return [
-    ...keepReason(node, service, stops ? 'upgrade' : ''),
-    ...keepReason(node, 'updates', step === 'drain' || step === 'busy' ? 'upgrade pending' : ''),
-  ];
+/** For a step from the installation on. A member that fails or disappears is rolled back. */
+function unlessBroken(rule: Rule): Rule {
+  return (rollout, member) => {
+    const { node, has, says, reboots } = member;
+    if (has('failed')) return { to: 'rollback', detail: says };
+    if (node.awayMs < rebootTimeoutMs) return rule(rollout, member);
+    // A closed lid says nothing about the update. Any other machine may have been broken by it.
+    if (isLaptop(node) && !reboots) return { to: 'queued' };
+    return { to: 'rollback', detail: 'the machine has not come back' };
+  };
+}
+
+const isScheduled = ({ untilMs }: Upgrade) => untilMs > 0;
+
+/** Whether this upgrade catches up on a scheduled one whose window has closed. It then reboots nobody. */
+const isAfterWindow = (upgrade: Upgrade) => isScheduled(upgrade) && upgrade.atMs >= upgrade.untilMs;
+
+const mayStop = (rollout: Rollout, member: Member) =>
+  member.node.drain?.phase === 'drained' && stopObstacle(rollout, member) === undefined;
+
+const whyNotStopped = (rollout: Rollout, member: Member) =>
+  workOn(rollout, member) ?? stopObstacle(rollout, member);
+
+const isWorthWaiting = ({ view }: Rollout, { node, atMs }: Member, limitMs: number) =>
+  isHere(node) && ageMsOf(view, atMs) < limitMs;
+
+/** The member's reboot that is still running, or that was opened after its installation began. */
+function rebootOf({ operations }: ClusterView, { node, token }: Member) {
+  const own = operations.filter(each => each.kind === 'reboot' && each.node === node.id);
+  return own.findLast(({ id, outcome }) => id > token || outcome === 'running');
 }
 
 export function decideUpgrade(view: ClusterView, services: Services): Decision[] {
   const { upgrade } = view;
   if (!upgrade) return [];
-  const drains = view.nodes.flatMap(node => drainsOf(upgrade, node));
-  return drains.length > 0 || (upgrade.state === 'done' && membersBehind(view).length === 0)
-    ? drains
-    : new Rollout(view, services, upgrade).decisions();
+  const drains = view.nodes.flatMap(node => decideDrains(upgrade, node));
+  if (drains.length > 0) return drains;
+  if (upgrade.state === 'done' && membersBehind(view).length === 0) return [];
+  const rollout = observeRollout(view, services, upgrade);
+  if (upgrade.state === 'done') return decideCatchUp(rollout);
+  const progress = rollout.members.flatMap(member => decideStep(rollout, member));
+  if (progress.length > 0 || upgrade.state !== 'running') return progress;
+  const state = finalStateOf(rollout);
+  return state ? [{ kind: 'steer-upgrade', id: upgrade.id, state }] : decideNextTurn(rollout);
 }
 
-/** Describes the latest upgrade for people; undefined if there has been none. */
-export const upgradeStatus = (view: ClusterView, services: Services) =>
-  view.upgrade && new Rollout(view, services, view.upgrade).status();
+/** The owner `updates` only keeps new jobs away. Under the owner `upgrade`, the member counts as stopped, and gives up its pods and roles. */
+function decideDrains({ members }: Upgrade, node: ViewNode): Decision[] {
+  const { step = 'done', reboots = false } = members[node.id] ?? {};
+  const waitsForJobs = step === 'drain' || step === 'busy';
+  const stops = reboots && ['evacuate', 'install', 'reboot', 'check', 'confirm', 'rollback'].includes(step);
+  return [
+    ...keepReason(node, service, stops ? 'upgrade' : undefined),
+    ...keepReason(node, 'updates', waitsForJobs ? 'upgrade pending' : undefined),
+  ];
+}
+
+function decideStep(rollout: Rollout, member: Member): Decision[] {
+  const next = steps[member.step](rollout, member);
+  if (next === undefined) return [];
+  if (next !== 'open-reboot') return [decisionFor(rollout, member, next)];
+  // The operator has accepted the permanent disruptions with the plan, and there are no others now.
+  const force = disruptions(rollout.view, rollout.services, member.node).length > 0;
+  return [{ kind: 'open-operation', ...rebootOperation({ force }), node: member.node.id }];
+}
+
+/** Undefined while the upgrade goes on. */
+function finalStateOf(rollout: Rollout): 'done' | 'aborted' | undefined {
+  const { view, upgrade, members, active } = rollout;
+  const isPutOff = (member: Member) =>
+    ['download', 'queued'].includes(member.step) && isHeldUp(rollout, member);
+  if (members.every(each => each.step === 'done' || isPutOff(each))) return 'done';
+  const hasWindowClosed = isScheduled(upgrade) && !isAfterWindow(upgrade) && view.wallMs >= upgrade.untilMs;
+  return hasWindowClosed && !active ? 'aborted' : undefined;
+}
+
+/** A busy member comes first, because it has been refusing jobs. */
+function decideNextTurn(rollout: Rollout): Decision[] {
+  const busy = rollout.members.filter(({ step }) => step === 'busy');
+  const queued = rollout.members.filter(({ step }) => step === 'queued');
+  const next = [...busy, ...queued].find(member => turnObstacle(rollout, member) === undefined);
+  return next ? [decisionFor(rollout, next, { to: next.reboots ? 'drain' : 'install' })] : [];
+}
+
+/** Starts the same upgrade again when one of the members that it has ended without can go on. */
+function decideCatchUp(rollout: Rollout): Decision[] {
+  const { changes, saved, untilMs } = rollout.upgrade;
+  const behind = rollout.members.filter(({ step }) => step !== 'done');
+  if (behind.every(each => absenceBefore(rollout, each) !== undefined)) return [];
+  return [{ kind: 'start-upgrade', changes, saved, untilMs, nodes: behind.map(({ node }) => node.id) }];
+}
+
+function decisionFor(
+  { upgrade }: Rollout,
+  member: Member,
+  { to, detail = '', reboots = member.reboots }: Move,
+): Decision {
+  return {
+    kind: 'advance-upgrade',
+    id: upgrade.id,
+    node: member.node.id,
+    step: to,
+    reboots,
+    detail: oneLine(detail),
+  };
+}

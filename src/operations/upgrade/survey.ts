@@ -82,8 +82,12 @@ function withoutOurs(updates: readonly Change[]) {
   };
 }
 
-async function copyWarning(host: Host, view: ClusterView, changes: readonly Change[]): Promise<string> {
-  if (!storageMembers(view).some(({ id }) => id === view.self.id)) return '';
+async function copyWarning(
+  host: Host,
+  view: ClusterView,
+  changes: readonly Change[],
+): Promise<string | undefined> {
+  if (!storageMembers(view).some(({ id }) => id === view.self.id)) return undefined;
   return await nextKernelWarning(
     host,
     changes.map(({ name }) => name),
@@ -112,7 +116,7 @@ export async function survey(host: Host, view: ClusterView, isSecurityOnly: bool
     ),
     needsReboot: await needsReboot(host),
     notes: [
-      ...[note, await copyWarning(host, view, changes)].filter(each => each !== ''),
+      ...[note, await copyWarning(host, view, changes)].filter(each => each !== undefined),
       ...(isRisky ? ['the boot loader cannot fall back to the old kernel: stay near the machine'] : []),
       ...(stale ? [`some updates may be missing: ${stale.message}`] : []),
       ...(k3s?.startsWith('/usr/local/')

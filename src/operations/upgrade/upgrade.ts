@@ -21,7 +21,7 @@ export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | '
   return {
     name: service,
     settings: settingsValidator,
-    withdraw: host => cleanUp(host).then(() => '', messageOf),
+    withdraw: host => cleanUp(host).then(() => undefined, messageOf),
     resume: () => Promise.reject(new Error('it is being upgraded: wait for its turn to end')),
     requests: {
       async 'upgrade.survey'(host, { securityOnly }) {

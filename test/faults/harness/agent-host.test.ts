@@ -1,4 +1,4 @@
-// Tests the helpers that run real agents on the hosts of a lab. test/unit/scenarios tests the agent itself.
+// Tests the helpers that run real agents on the hosts of a lab. test/unit/election/scenarios tests the agent itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { membersOn, startAgent, startAgents } from '../../harness/agents/agent-host.ts';

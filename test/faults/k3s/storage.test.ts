@@ -11,8 +11,8 @@ import { Lab } from '../../harness/lab/lab.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
-import { MemoryHost } from '../../unit/integrations/memory-host.ts';
-import { clusterView } from '../../unit/integrations/views.ts';
+import { MemoryHost } from '../../unit/host/memory-host.ts';
+import { clusterView } from '../../unit/model/views.ts';
 
 const test = testUnless(missingForK3s(), 600_000);
 let lab: Lab | undefined;
@@ -49,7 +49,7 @@ test('k3s creates the StorageClass shared, and deletes it again', async () => {
   const self = { id: 'a', name: server.name, ip: server.ip };
   for (const storage of ['replicated', 'none']) {
     const settings = { home: { version: 1, settings: { storage } } };
-    assert.equal(await offerHomeStorage(machine, clusterView({ self, nodes: [], settings })), '');
+    assert.equal(await offerHomeStorage(machine, clusterView({ self, nodes: [], settings })), undefined);
     server.writeFile(files.homeManifest, machine.text(files.homeManifest), { mode: 0o600 });
     await untilObjects(server, storage !== 'none');
   }

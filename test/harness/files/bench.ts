@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import nacl from 'tweetnacl';
 import type { StatusOf } from '../../../src/host/tasks.ts';
-import type { RestoreRequest } from '../../../src/model/backup.ts';
+import type { RestoreRequest } from '../../../src/model/restore-request.ts';
 import { type Account, type InputOf, type TaskKind, taskFiles } from '../../../src/model/tasks.ts';
 import { labTree } from '../cluster/cluster.ts';
 import { must } from '../command.ts';

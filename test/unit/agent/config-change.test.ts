@@ -16,8 +16,8 @@ import type { Command } from '../../../src/model/state/command.ts';
 import type { ClusterView } from '../../../src/model/view.ts';
 import { secretText } from '../../../src/model/view.ts';
 import type { Context } from '../../../src/reconcile/definition.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
-import { clusterView, viewNode } from '../integrations/views.ts';
+import { MemoryHost } from '../host/memory-host.ts';
+import { clusterView, viewNode } from '../model/views.ts';
 
 const sealer = sealerFrom(new Uint8Array(32), count => new Uint8Array(count));
 

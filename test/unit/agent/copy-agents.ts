@@ -10,8 +10,8 @@ import { StateCopies } from '../../../src/agent/replication/state-copies.ts';
 import { StateLink } from '../../../src/agent/replication/state-link.ts';
 import { stateHandlers } from '../../../src/agent/replication/state-service.ts';
 import { undoAfter } from '../../harness/undo-after.ts';
-import { rules } from '../integrations/state-folder.ts';
 import { identityOf, loopbackTransport, membersOf } from './loopback.ts';
+import { rules } from './replication/state-folder.ts';
 
 export function setTimer(delayMs: number, run: () => void): () => void {
   const timer = setTimeout(run, delayMs);

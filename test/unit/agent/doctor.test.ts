@@ -10,7 +10,7 @@ import { AdminError } from '../../../src/api/admin-client.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../host/memory-host.ts';
 import { FakeTailscaled } from '../integrations/tailscale/fake-tailscaled.ts';
 
 type Report = Partial<Member__Output['services'][number]>;

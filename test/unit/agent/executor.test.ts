@@ -5,8 +5,8 @@ import { setImmediate } from 'node:timers/promises';
 import { Executor } from '../../../src/agent/loops/executor.ts';
 import type { ServiceReport } from '../../../src/model/report.ts';
 import type { RoleGroup } from '../../../src/reconcile/controller.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
-import { clusterView, operatorDrain, viewNode } from '../integrations/views.ts';
+import { MemoryHost } from '../host/memory-host.ts';
+import { clusterView, operatorDrain, viewNode } from '../model/views.ts';
 
 const ready = {
   service: 's',

@@ -21,9 +21,9 @@ import type { Command } from '../../../src/model/state/command.ts';
 import { operatorCommandFrom } from '../../../src/model/state/command.ts';
 import type { Context } from '../../../src/reconcile/definition.ts';
 import { oddValues, variantsOf } from '../../harness/variants.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
-import { clusterView, viewNode } from '../integrations/views.ts';
+import { MemoryHost } from '../host/memory-host.ts';
 import { claimOf } from '../membership/records.ts';
+import { clusterView, viewNode } from '../model/views.ts';
 
 const numRuns = Number(process.env.FUZZ_RUNS ?? 2000);
 const id = 'a'.repeat(32);

@@ -56,7 +56,7 @@ test('a connection that closes before its device is known is not reported', asyn
     asked.resolve();
     return answer.promise;
   };
-  const agent = await openLoopback(t, 'a', { gate: { device: '', refusalOf, mismatchOf: () => '' } });
+  const agent = await openLoopback(t, 'a', { gate: { device: '', refusalOf, mismatchOf: () => undefined } });
   const accepted = nextPublished('net.server.socket');
   const [socket] = await flood(t, agent.address, '127.0.0.66', 1);
   socket?.write(beginning);
@@ -118,10 +118,10 @@ for (const [who, reason] of [
     let checks = 0;
     const gate = {
       device: '',
-      refusalOf: async () => '',
+      refusalOf: async () => undefined,
       mismatchOf: () => {
         checks += 1;
-        return '';
+        return undefined;
       },
     };
     const agent = await openLoopback(t, 'a', { gate, directory: { isRemoved: () => reason === 'removed' } });

@@ -70,11 +70,11 @@ function openAtlas(t: TestContext) {
     device: '',
     refusalOf: async ip => {
       for (const each of ip === 'localhost' ? ['127.0.0.1', '::1'] : [ip]) asked.add(each);
-      return '';
+      return undefined;
     },
     mismatchOf: (ip, wanted) => {
       if (!asked.has(ip)) return `the device of ${ip} was never looked up`;
-      return ['', 'n9'].includes(wanted) ? '' : `the member uses ${wanted}, this is n9`;
+      return ['', 'n9'].includes(wanted) ? undefined : `the member uses ${wanted}, this is n9`;
     },
   };
   return openLoopback(t, 'atlas', { gate, directory: directoryOf(recordOf('borea', 'n2')) });

@@ -13,7 +13,7 @@ function clusterWhere(...winners: string[]): AdminContext {
   const agent = {
     leadership: { leader: 'atlas', role: 'follower', term: 1, sinceMs: 0 },
     nowMs: 0,
-    consensus: { logIndexes: { applied: 1 }, waitingFor: '' },
+    consensus: { logIndexes: { applied: 1 } },
     configuration: { voters: records.map(({ id }) => id) },
     records: () => records,
     isRemoved: () => false,

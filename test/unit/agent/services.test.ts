@@ -7,7 +7,7 @@ import { showService } from '../../../src/agent/handlers/services.ts';
 import { askFirst } from '../../../src/agent/request/ask.ts';
 import type { AdminContext } from '../../../src/agent/request/handler.ts';
 import { unavailable } from '../../../src/agent/request/refusal.ts';
-import { viewNode } from '../integrations/views.ts';
+import { viewNode } from '../model/views.ts';
 
 const names: Readonly<Record<string, string>> = { a: 'atlas', b: 'borea' };
 const report = (service: string, role: string, token: number) => ({ service, role, token, state: 'ready' });

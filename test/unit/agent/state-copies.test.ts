@@ -14,8 +14,8 @@ import { StateLink } from '../../../src/agent/replication/state-link.ts';
 import type { CopyName } from '../../../src/reconcile/copies.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { waitFor } from '../../harness/wait-for.ts';
-import { contentsOf, dance, isWhole, job, manifestOf, versionText } from '../integrations/state-folder.ts';
 import { type CopyAgent, portOf, setTimer, startAgent, startPeer } from './copy-agents.ts';
+import { contentsOf, dance, isWhole, job, manifestOf, versionText } from './replication/state-folder.ts';
 
 const newest = ({ copies }: CopyAgent) => copies.newest();
 const same = (a: CopyName | undefined, b: CopyName | undefined) =>
@@ -253,7 +253,7 @@ test('a node that is not admitted receives no state', async t => {
 
 test("a member's identity on another tailnet device receives no state", async t => {
   const parent = await temporaryFolder(t);
-  const gate = { device: '', refusalOf: async () => '', mismatchOf: () => 'this is another device' };
+  const gate = { device: '', refusalOf: async () => undefined, mismatchOf: () => 'this is another device' };
   const holder = await startAgent(t, parent, 1, { gate });
   const standby = await startAgent(t, parent, 2);
   await dance(holder.folder, 'job_state', 'one');

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { stopTimeoutMs } from '../../../src/agent/limits.ts';
 import type { Integration } from '../../../src/reconcile/controller.ts';
 import { World } from '../../simulation/world.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../host/memory-host.ts';
 
 test('an agent stops its services and leaves, even if a pass never ends', async () => {
   const calls: string[] = [];
@@ -15,7 +15,7 @@ test('an agent stops its services and leaves, even if a pass never ends', async 
     requests: {},
     capabilities: async () => [],
     decide: () => [],
-    withdraw: async () => '',
+    withdraw: async () => undefined,
     exclusiveRole: {
       renew: async () => {},
       pause: async () => false,

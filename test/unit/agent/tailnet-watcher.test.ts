@@ -127,8 +127,8 @@ test('a new address of this machine is reported', async t => {
 
 test('a device without the tag may be a member only with a ticket, or as a member that is known', async t => {
   const { link } = await linked(t);
-  for (const ip of ['100.64.0.2', '100.64.0.9']) assert.equal(await link.refusalOf(ip), '');
-  assert.match(await link.refusalOf('100.64.0.50'), /not a device in this tailnet/);
+  for (const ip of ['100.64.0.2', '100.64.0.9']) assert.equal(await link.refusalOf(ip), undefined);
+  assert.match((await link.refusalOf('100.64.0.50')) ?? '', /not a device in this tailnet/);
   const own = identityOf('atlas');
   const directory = {
     isAdmitted: (id: string) => [own.id, 'old'].includes(id),
@@ -136,47 +136,48 @@ test('a device without the tag may be a member only with a ticket, or as a membe
   };
   const members = membersOf(own, directory, link);
   assert.match(
-    members.refusalOfUninvited('100.64.0.9:1', 'thief'),
+    members.refusalOfUninvited('100.64.0.9:1', 'thief') ?? '',
     /phone.* is not tagged tag:cluster, and has used no ticket/,
   );
-  for (const id of ['old', 'invited']) assert.equal(members.refusalOfUninvited('100.64.0.9:1', id), '');
-  assert.equal(members.refusalOfUninvited('100.64.0.2:1', 'stick'), '');
+  for (const id of ['old', 'invited'])
+    assert.equal(members.refusalOfUninvited('100.64.0.9:1', id), undefined);
+  assert.equal(members.refusalOfUninvited('100.64.0.2:1', 'stick'), undefined);
   const joining = membersOf(own, {}, link);
-  assert.equal(joining.refusalOfUninvited('100.64.0.9:1', 'founder'), '');
+  assert.equal(joining.refusalOfUninvited('100.64.0.9:1', 'founder'), undefined);
 });
 
 test('if no tag is required, every device in the tailnet is accepted, but no other address', async t => {
   const { link } = await linked(t, { requireTag: false });
-  assert.equal(await link.refusalOf('100.64.0.9'), '');
-  assert.equal(link.missingTagOf('100.64.0.9'), '');
-  assert.match(await link.refusalOf('100.64.0.50'), /not a device in this tailnet/);
+  assert.equal(await link.refusalOf('100.64.0.9'), undefined);
+  assert.equal(link.missingTagOf('100.64.0.9'), undefined);
+  assert.match((await link.refusalOf('100.64.0.50')) ?? '', /not a device in this tailnet/);
 });
 
 test('a peer is rejected if its address does not belong to the device that it claims to be', async t => {
   const { link } = await linked(t);
   await link.refusalOf('100.64.0.2');
-  assert.equal(link.mismatchOf('100.64.0.2', 'n2CNTRL'), '');
-  assert.equal(link.mismatchOf('100.64.0.2', ''), '');
+  assert.equal(link.mismatchOf('100.64.0.2', 'n2CNTRL'), undefined);
+  assert.equal(link.mismatchOf('100.64.0.2', ''), undefined);
   assert.match(
-    link.mismatchOf('100.64.0.2', 'n3CNTRL'),
+    link.mismatchOf('100.64.0.2', 'n3CNTRL') ?? '',
     /uses the tailnet device n3CNTRL, but .* belongs to n2CNTRL/,
   );
 });
 
 test('information about a device is cached for a limited time', async t => {
   const { fake, link, pass } = await linked(t);
-  assert.equal(await link.refusalOf('100.64.0.2'), '');
+  assert.equal(await link.refusalOf('100.64.0.2'), undefined);
   const asked = () => fake.asked.filter(path => path.startsWith('whois')).length;
   const before = asked();
   await link.refusalOf('100.64.0.2');
   assert.equal(asked(), before);
   fake.peers = [];
   pass(3000);
-  assert.match(await link.refusalOf('100.64.0.2'), /not a device/);
+  assert.match((await link.refusalOf('100.64.0.2')) ?? '', /not a device/);
 });
 
 test('if tailscaled does not answer, every address is rejected with the reason', async t => {
   const { fake, link } = await linked(t);
   await fake.stop();
-  assert.match(await link.refusalOf('100.64.0.2'), /tailscaled could not identify/);
+  assert.match((await link.refusalOf('100.64.0.2')) ?? '', /tailscaled could not identify/);
 });

@@ -12,7 +12,7 @@ import { files as k3sFiles } from '../../../src/integrations/k3s/names.ts';
 import { tracesOf } from '../../../src/integrations/k3s/node/installation-record.ts';
 import { machineIdentity, writeEnrolment } from '../../../src/integrations/tailscale/enrolment.ts';
 import { isInstalled } from '../../harness/lab/requirements.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../host/memory-host.ts';
 import { Power } from './power.ts';
 
 const [machineId, sshKeys] = ['create /etc/machine-id', 'create SSH host keys'];

@@ -4,7 +4,7 @@
 import type { Reach } from '../../../src/boot/tailnet/reachability.ts';
 import { applyWifi, type WifiMachine } from '../../../src/boot/wifi/apply.ts';
 import { tryWifi, type WifiTrial } from '../../../src/boot/wifi/trial.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../host/memory-host.ts';
 import { Power } from './power.ts';
 
 export const file = '/etc/clusteros/wifi.env';

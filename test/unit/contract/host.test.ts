@@ -27,7 +27,7 @@ import { trustedFolders } from '../../../src/host/safe-paths.ts';
 import { isRoot } from '../../harness/lab/requirements.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { testUnless } from '../../harness/test-unless.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../host/memory-host.ts';
 import { hostSuite } from './host.suite.ts';
 
 hostSuite('this machine', async () => {

@@ -1,9 +1,9 @@
 // Runs the Kubernetes suite on the in-memory fake that simulations use. test/faults/k3s/kube.test.ts runs it on a real k3s cluster.
 import { stringify } from 'yaml';
 import { files } from '../../../src/integrations/k3s/names.ts';
+import { MemoryK3s } from '../integrations/k3s/memory-k3s.ts';
 import { clientOn } from '../integrations/k3s/memory-kube.ts';
 import { authorityText, hashOf } from '../integrations/k3s/memory-process.ts';
-import { MemoryK3s } from '../integrations/memory-k3s.ts';
 import { kubeSuite } from './kube.suite.ts';
 
 const kinds = { replica: 'movable', bare: 'bare', daemon: 'bound', static: 'bound', ended: 'ended' } as const;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { maintain, readyReport } from '../../../src/reconcile/reconciler.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
-import { clusterView } from '../integrations/views.ts';
+import { MemoryHost } from '../host/memory-host.ts';
+import { clusterView } from '../model/views.ts';
 
 test('no step starts after the role has moved', async () => {
   const ran: string[] = [];

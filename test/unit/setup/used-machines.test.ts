@@ -69,7 +69,7 @@ test('an adopted person keeps the UID that needs the fewest changes, and a share
   ]);
   assert.deepEqual(uidsOf(survey, 'carol'), [1001, 1000]);
   assert.equal(clashOf(survey, 1000), 'UID 1000 is bob on borea, but carol on atlas');
-  assert.equal(clashOf(survey, 1001), '');
+  assert.equal(clashOf(survey, 1001), undefined);
   assert.equal(uidsOf(survey.set('dione', [user('carol', 30_001, false)]), 'carol')[0], 30_001);
 });
 

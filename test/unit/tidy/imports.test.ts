@@ -253,10 +253,27 @@ function roomsOf(place: string): Map<string, Set<string>> {
   return rooms;
 }
 
+/** The entries that are in a circle of imports, or import one. */
+function circleIn(imports: Map<string, Set<string>>): readonly string[] {
+  // Repeatedly remove the entries that import none of the remaining ones.
+  for (let isChanged = true; isChanged; ) {
+    isChanged = false;
+    for (const [name, imported] of imports)
+      if ([...imported].every(each => !imports.has(each))) isChanged = imports.delete(name);
+  }
+  return [...imports.keys()];
+}
+
+test('the files in src/model have no circular imports', () => {
+  const files = sources.filter(file => file.startsWith('src/model/'));
+  const importedBy = (file: string) => new Set(edges.flatMap(([from, to]) => (from === file ? to : [])));
+  assert.deepEqual(circleIn(new Map(files.map(file => [file, importedBy(file)]))), []);
+});
+
 for (const place of [
   'src/agent',
   'src/boot',
-
+  'src/controllers',
   'src/host',
   'src/operations',
   'src/tasks',
@@ -265,12 +282,5 @@ for (const place of [
   'src/integrations/k3s',
 ])
   test(`the folders in ${place} have no circular imports`, () => {
-    const rooms = roomsOf(place);
-    // Repeatedly remove the folders that import none of the remaining folders. If any are left, there is a circular import.
-    for (let isChanged = true; isChanged; ) {
-      isChanged = false;
-      for (const [name, imported] of rooms)
-        if ([...imported].every(each => !rooms.has(each))) isChanged = rooms.delete(name);
-    }
-    assert.deepEqual([...rooms.keys()], []);
+    assert.deepEqual(circleIn(roomsOf(place)), []);
   });

@@ -14,13 +14,13 @@ export function accountingCheck(): HealthCheck {
   return {
     name: 'accounting',
     effect: 'warn',
-    async run(host, view) {
+    async run(host, view): Promise<string | undefined> {
       const nowS = view.wallMs / 1000;
       const isReady = ownNode(view)?.reports.some(
         each => each.service === service && each.role === 'accounting' && each.state === 'ready',
       );
       sinceS = isReady ? (sinceS ?? nowS) : undefined;
-      if (sinceS === undefined) return '';
+      if (sinceS === undefined) return undefined;
       // The controller's own report shows it if slurmctld does not respond.
       const listed = await jobRecords(host, ['%A', '%e'], ['--states=completed,failed', '--sort=-e']).catch(
         () => undefined,
@@ -28,12 +28,12 @@ export function accountingCheck(): HealthCheck {
       const [id = foundId] =
         listed?.records.find(([, endS]) => Number(endS) >= (sinceS ?? 0) && Number(endS) <= nowS - delayS) ??
         [];
-      if (id === foundId) return '';
+      if (id === foundId) return undefined;
       const query = ['sacct', '--noheader', '--allocations', '--format=jobid', `--jobs=${id}`] as const;
       if ((await outputOf(host, 'querying the accounting', query)).trim() === '')
         return `finished jobs are missing from the accounting: see ${files.accountingLog}`;
       foundId = id;
-      return '';
+      return undefined;
     },
   };
 }

@@ -32,13 +32,13 @@ async function isFull(host: Host, folder: string): Promise<boolean> {
 export const disksCheck: HealthCheck = {
   name: 'disks',
   effect: 'drain',
-  async run(host) {
+  async run(host): Promise<string | undefined> {
     for (const folder of [folders.spool, '/var/log'])
       if (await isFull(host, folder)) return `the disk that contains ${folder} is full: free some space`;
-    if (!(await host.sizeOf(folders.spool))) return '';
+    if (!(await host.sizeOf(folders.spool))) return undefined;
     try {
       await host.writeFile(`${folders.spool}/.health`, 'ok\n', { mode: 0o600 });
-      return '';
+      return undefined;
     } catch (error) {
       return `cannot write to ${folders.spool} (${messageOf(error).split(',')[0]}): look for disk errors with "dmesg"`;
     }
@@ -49,8 +49,8 @@ export const disksCheck: HealthCheck = {
 export const runCheck: HealthCheck = {
   name: 'run',
   effect: 'drain',
-  async run(host) {
-    if (!(await isFull(host, '/run'))) return '';
+  async run(host): Promise<string | undefined> {
+    if (!(await isFull(host, '/run'))) return undefined;
     const by = (await host.sizeOf('/run'))?.freeInodeShare === 0 ? ['--inodes'] : [];
     const args = ['--null', '--one-file-system', '--all', '--max-depth=1', ...by, '/run'];
     const rows = (await host.run('du', args, { timeoutMs: commandTimeoutMs })).stdout
@@ -65,7 +65,7 @@ export const runCheck: HealthCheck = {
 export const mountCheck = (folder: string): HealthCheck => ({
   name: folder.slice(1),
   effect: 'drain',
-  run: host => spaceAt(host, folder).then(() => ''),
+  run: (host): Promise<string | undefined> => spaceAt(host, folder).then(() => undefined),
 });
 
 /** Only warns, because the daemons have room of their own, and nobody would clean up on a drained member. */
@@ -73,13 +73,13 @@ export function spaceCheck(): HealthCheck {
   /** For each disk that is full: the count that is running, and the result of the last one. */
   const counts = new Map<string, { readonly id: string; readonly atMs: number; text: string }>();
 
-  async function problemOf(host: Host, disk: string, { nowMs, wallMs }: Clocks): Promise<string> {
+  async function problemOf(host: Host, disk: string, { nowMs, wallMs }: Clocks): Promise<string | undefined> {
     // `mountCheck` reports a folder that does not respond.
     const space = await spaceAt(host, disk).catch(() => undefined);
     const lacksInodes = space !== undefined && space.freeInodeShare < freeInodeShareMin;
     if (!space || (!lacksInodes && space.roomBytes >= Math.min(warningBytes, space.bytes / 20))) {
       counts.delete(disk);
-      return '';
+      return undefined;
     }
     const last = counts.get(disk);
     const count =
@@ -104,13 +104,13 @@ export function spaceCheck(): HealthCheck {
   return {
     name: 'space',
     effect: 'warn',
-    async run(host, view) {
+    async run(host, view): Promise<string | undefined> {
       // The logins controller reports on the volume.
       for (const disk of [systemFolder, '/tmp', ...((await mountedVolume(host)) ? [] : [scratchFolder])]) {
         const problem = await problemOf(host, disk, view);
-        if (problem !== '') return problem;
+        if (problem !== undefined) return problem;
       }
-      return '';
+      return undefined;
     },
   };
 }

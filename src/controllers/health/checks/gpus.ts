@@ -24,22 +24,25 @@ async function operatorsGres(host: Host): Promise<string | undefined> {
 export const gpusCheck = (dataDir: string): HealthCheck => ({
   name: 'gpus',
   effect: 'warn',
-  async run(host, view) {
+  async run(host, view): Promise<string | undefined> {
     const { gpus, integratedGpus } = ruleFor(view, ownNode(view));
-    if (gpus === 'none') return '';
+    if (gpus === 'none') return undefined;
     const all = await gpusOf(host).cards(view.nowMs, 0);
     const count = all.filter(each => !each.isIntegrated).length;
     const most = await highWaterMark(host, view, countFile(dataDir), count);
     const mayDivide = gpus === 'pods' || (await operatorsGres(host)) !== undefined;
     const cards = all.filter(each => integratedGpus || !each.isIntegrated);
-    const byProblem = Map.groupBy(cards, each => (mayDivide ? each.problem : whyWithheld(each, true)));
-    byProblem.delete('');
+    const byProblem = Map.groupBy(cards, each =>
+      mayDivide ? each.problem || undefined : whyWithheld(each, true),
+    );
+    byProblem.delete(undefined);
     const texts = [...byProblem].map(([problem, [first, ...others]]) => {
       const which = others.length > 0 ? `${others.length + 1} GPUs` : `GPU ${first?.bus || first?.file}`;
       return `${which}: ${problem}`;
     });
     const gone = `the machine has ${countText(count, 'GPU')} instead of ${most}: check the cards, or accept that with "clusterctl gpu accept ${view.self.name}"`;
-    return [...texts, ...(count < most ? [gone] : [])].join('; ');
+    if (count < most) texts.push(gone);
+    return texts.length > 0 ? texts.join('; ') : undefined;
   },
 });
 
@@ -47,7 +50,7 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
 export const gresCheck: HealthCheck = {
   name: 'gres.conf',
   effect: 'drain',
-  async run(host, { self }) {
+  async run(host, { self }): Promise<string | undefined> {
     const broken = gpusOf(host).latest.filter(
       ({ problem, outsider, file }) => (problem !== '' || outsider) && file !== '',
     );
@@ -56,7 +59,7 @@ export const gresCheck: HealthCheck = {
     const card = broken.find(({ file }) => listed.includes(file) || /^AutoDetect=(?!off)/im.test(text));
     return card
       ? `your ${files.gresConf} offers the ${card.problem ? 'broken' : 'busy'} GPU ${card.file}`
-      : '';
+      : undefined;
   },
 };
 

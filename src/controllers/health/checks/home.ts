@@ -8,12 +8,12 @@ import type { HealthCheck } from '../check.ts';
 export const homeCheck: HealthCheck = {
   name: 'home',
   effect: 'block',
-  async run(host, { self, nodes }) {
+  async run(host, { self, nodes }): Promise<string | undefined> {
     const mount = nodes
       .find(({ id }) => id === self.id)
       ?.reports.find(each => each.service === service && each.role === 'mount');
     // Without a unit, either the home folders are local, or the member cannot mount them at all.
-    if (!(await isGenerated(host, homeMountUnit)) && mount?.state !== 'failing') return '';
+    if (!(await isGenerated(host, homeMountUnit)) && mount?.state !== 'failing') return undefined;
     const mounted = await mountAt(host, '/cluster');
     if (!mounted?.options.includes('rw'))
       return `/cluster is ${mounted ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;

@@ -32,11 +32,11 @@ export function memoryCheck(dataDir: string): HealthCheck {
   return {
     name: 'memory',
     effect: 'drain',
-    async run(host, view) {
+    async run(host, view): Promise<string | undefined> {
       const { self } = view;
       const present = await memoryMib(host);
       const most = await highWaterMark(host, view, file, present);
-      if (present >= most * shareMin) return '';
+      if (present >= most * shareMin) return undefined;
       return `the machine has ${present} MiB of memory instead of ${most}: check its modules, or accept that with "clusterctl member resume ${self.name}"`;
     },
     accept: host => host.removeFile(file),

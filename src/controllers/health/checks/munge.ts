@@ -7,13 +7,13 @@ import type { HealthCheck } from '../check.ts';
 export const mungeCheck: HealthCheck = {
   name: 'munge',
   effect: 'block',
-  async run(host, view) {
+  async run(host, view): Promise<string | undefined> {
     const worker = ownNode(view)?.reports.find(each => each.service === service && each.role === 'worker');
     // A worker that cannot start for another reason may not have started munged at all.
     const isExpected =
       worker?.keyId !== undefined || (worker?.state === 'failing' && worker.step === 'munge');
     return !isExpected || (await mungeAnswers(host))
-      ? ''
+      ? undefined
       : 'munged does not work: see /var/log/munge/munged.log';
   },
 };

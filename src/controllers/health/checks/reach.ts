@@ -15,17 +15,17 @@ export function reachCheck(counterparts: Counterparts): HealthCheck {
   return {
     name: 'firewall',
     effect: 'drain',
-    async run(host, { nodes, self }) {
+    async run(host, { nodes, self }): Promise<string | undefined> {
       // Each member asks its successor, so that nobody is asked by all, and the connection is used again.
       const at = nodes.findIndex(({ id }) => id === self.id);
       const others = [...nodes.slice(at + 1), ...nodes.slice(0, at)].filter(isHere);
       const other = others[turn % others.length];
-      if (!other) return '';
+      if (!other) return undefined;
       const ask = (port: number) => counterparts.ask(other, 'health.connect', { port }, 2 * connectTimeoutMs);
       const isReached = await withListener(self.ip, ask);
       if (!isReached) turn += 1;
       // Without an answer, the network is at fault, and the membership reports that.
-      if (isReached !== false) return '';
+      if (isReached !== false) return undefined;
       const network = networkOf(nodes.map(({ ip }) => ip));
       return await firewallAdvice(host, host.interfaceWith(self.ip) ?? '', network);
     },

@@ -19,7 +19,7 @@ export async function scriptChecks(host: Host, configDir: string): Promise<reado
   }));
 }
 
-async function runScript(host: Host, folder: string, path: string): Promise<string> {
+async function runScript(host: Host, folder: string, path: string): Promise<string | undefined> {
   // This also refuses a link, because anybody may be able to replace its target.
   const unsafe = [
     folder,
@@ -43,7 +43,7 @@ async function runScript(host: Host, folder: string, path: string): Promise<stri
     return `${path} was not run: it and its folder must belong to root, and must not be links or be writable by others`;
   // The agent's sandbox would hide the kernel's log and forbid tools such as smartctl.
   const output = await failureUnconfined(host, [path], timeoutS);
-  if (output === undefined) return '';
+  if (output === undefined) return undefined;
   if (output.includes('timeout: sending signal')) return `${path} did not finish within ${timeoutS} s`;
   return `${path} failed${output && `: ${output.split('\n').at(-1)}`}`;
 }

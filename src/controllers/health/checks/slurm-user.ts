@@ -5,8 +5,8 @@ import type { HealthCheck } from '../check.ts';
 export const slurmUserCheck: HealthCheck = {
   name: 'slurm-user',
   effect: 'drain',
-  async run(_host, view) {
+  async run(_host, view): Promise<string | undefined> {
     const own = ownNode(view);
-    return own ? uidProblem(view, own) : '';
+    return own ? uidProblem(view, own) : undefined;
   },
 };

@@ -9,7 +9,7 @@ import type { Kube, KubeNode } from '../api/kube-client.ts';
 import type { Admission } from '../api/member-requests.ts';
 import { joinTokenLifeMs, joinTokenReuseMs, joinWaitMs, k3sCommandTimeoutMs } from '../limits.ts';
 import { roles } from '../names.ts';
-import { coordinatorOf, type Holder, holdersOf, isHere, isServing, leaveOf, nodeOf } from '../view.ts';
+import { coordinatorOf, type Holder, holdersOf, isHere, isReadyServer, leaveOf, nodeOf } from '../view.ts';
 import { type Etcd, etcdOf, nodeNameOf, removeNode } from './etcd-members.ts';
 import { isGone, memberOf } from './node-changes.ts';
 
@@ -71,7 +71,7 @@ export class Admissions {
     const { id = asker, atMs = 0 } = this.#newest ?? {};
     const server = holdersOf(view, roles.server).find(({ node }) => node === id);
     if (id === asker || !server || view.nowMs - atMs > joinWaitMs) return;
-    if (isHere(server.member) && !isServing(server))
+    if (isHere(server.member) && !isReadyServer(server))
       throw wait(`${server.member.name} is joining: servers join one at a time`);
   }
 

@@ -72,7 +72,7 @@ export class Coordinator implements RoleGroup {
 
   follows = () => this.#view !== undefined;
 
-  isRestless(): boolean {
+  needsPassSoon(): boolean {
     return this.#view !== undefined && isBusy(this.#view);
   }
 

@@ -47,9 +47,9 @@ async function end(host: Host, { kind }: Installation, nowMs: number): Promise<v
 
 /**
  * Stops k3s and moves its data aside, after the member was removed or the Kubernetes cluster was discarded. Resolves with a description of
- * what is left on the machine, or with an empty string if nothing is left.
+ * what is left on the machine, or with undefined if nothing is left.
  */
-export async function withdrawK3s(host: Host, markFile: string, nowMs: number): Promise<string> {
+export async function withdrawK3s(host: Host, markFile: string, nowMs: number): Promise<string | undefined> {
   let installation: Installation | undefined;
   try {
     installation = await readInstallation(host, markFile);
@@ -58,7 +58,7 @@ export async function withdrawK3s(host: Host, markFile: string, nowMs: number): 
     if (error instanceof ServiceError) return error.message;
     throw error;
   }
-  if (!installation) return '';
+  if (!installation) return undefined;
   await end(host, installation, nowMs);
   await forgetUnit(host, installation.kind);
   await releaseUserNamespaces(host);

@@ -2,7 +2,7 @@
 // agents, and revokes roles. Pure and level-triggered: the decisions depend only on the current state, so a new leader makes the same
 // decisions.
 import { isEvacuating } from '../../../model/drains.ts';
-import { joinsOf, reportOf } from '../../../model/joins.ts';
+import { joinsOf } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
 import type { OperationView } from '../../../model/operations.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
@@ -25,10 +25,9 @@ import {
   type Holder,
   holdersOf,
   isHere,
-  isServing,
+  isReadyServer,
   leaveOf,
   mayStay,
-  nodeOf,
   operationsUnderWay,
   readyServers,
   recoveryOf,
@@ -37,7 +36,7 @@ import {
   wantedRole,
 } from '../view.ts';
 import { hasFailedBefore, mayLose, replaceable, unjoinableServers } from './failed-joins.ts';
-import { advanced } from './progress.ts';
+import { leaveDecisions } from './leave.ts';
 import { recoveryDecisions } from './recovery.ts';
 
 export function decideK3s(view: ClusterView): Decision[] {
@@ -59,8 +58,15 @@ function roleDecisions(view: ClusterView): Decision[] {
     ...coordinatorMoves(view),
     ...serverChanges(view),
     ...agentChanges(view),
-    ...operationsUnderWay(view, 'leave').flatMap(leave => leaveProgress(view, leave)),
+    ...operationsUnderWay(view, 'leave').flatMap(leave => leaveDecisions(view, leave)),
   ];
+}
+
+/** Whether the leader would open this `leave` operation again if it ended now. */
+export function isLeaveWanted(view: ClusterView, { id, token }: OperationView): boolean {
+  const without = { ...view, operations: view.operations.filter(each => each.id !== id) };
+  const decisions = [...serverChanges(without), ...agentChanges(without)];
+  return decisions.some(each => each.kind === 'open-operation' && each.token === token);
 }
 
 /**
@@ -115,7 +121,7 @@ function serverChanges(view: ClusterView): Decision[] {
       .filter(each => mayLose(view, each))
       .slice(0, 1)
       .map(leave);
-  if (!servers.every(isServing)) return [];
+  if (!servers.every(isReadyServer)) return [];
   const next = nextServers(view);
   // Drain all agents that are due for promotion before promoting any of them. Otherwise, the cluster would run with two servers during a
   // drain, which can take arbitrarily long. Two servers are less reliable than one.
@@ -183,38 +189,11 @@ function agentChanges(view: ClusterView): Decision[] {
   ];
 }
 
-/**
- * Advances a `leave` operation. The leader revokes the role when the coordinator reports that it has removed the node. The operation ends
- * when the node has stopped k3s.
- */
-function leaveProgress(view: ClusterView, operation: OperationView): Decision[] {
-  const { id, steps, role, node, token } = operation;
-  const coordinator = coordinatorOf(view);
-  const leave = coordinator?.report?.status?.leaves?.find(each => each.token === token);
-  const assignment = view.assignments.find(each => each.token === token);
-  // The leaving node has become the coordinator because no other server was ready. Fail the operation, because no other server can remove
-  // the node from etcd.
-  if (assignment?.role === roles.server && coordinator?.node === node)
-    return [{ kind: 'advance-operation', id, steps, outcome: 'failed', reason: 'is-coordinator' }];
-  const isForgotten = assignment === undefined || leave?.isGone === true;
-  const isDrained = isForgotten || leave?.isDrained === true;
-  const member = nodeOf(view, node);
-  const report = reportOf(view.nodes, operation);
-  const hasStopped = !member || !isHere(member) || report?.state === 'released';
-  const done = [isDrained, isForgotten, assignment === undefined && hasStopped];
-  // Ignore reports about steps other than `stop`, because they were sent before the node learned that it had lost the role.
-  const isEnding = report?.state === 'failing' && report.step === 'stop';
-  const waitsFor = isEnding ? report.detail : leave?.waitsFor || undefined;
-  const revoked: Decision[] =
-    assignment && isForgotten ? [{ kind: 'revoke', service, role, node, token }] : [];
-  return [...revoked, ...advanced(operation, done, waitsFor, isEnding ? report.reason : waitsFor)];
-}
-
-/** Returns the reason why the member `id` should not be removed now, or an empty string if Kubernetes does not need the member. */
-export function removalRefusal(view: ClusterView, id: string): string {
+/** Returns the reason why the member `id` should not be removed now, or undefined if Kubernetes does not need the member. */
+export function removalRefusal(view: ClusterView, id: string): string | undefined {
   const servers = holdersOf(view, roles.server);
   const own = servers.find(({ node }) => node === id);
-  if (!own) return '';
+  if (!own) return undefined;
   const { name } = own.member;
   if (!view.secretNames.includes(caSecret))
     return `${name} is creating the Kubernetes cluster: wait until "clusterctl operations" shows that it is done`;
@@ -224,13 +203,13 @@ export function removalRefusal(view: ClusterView, id: string): string {
     return `${name} is a Kubernetes server: remove that role first ("roles: {${name}: none}" in "clusterctl config edit")`;
   if (!mayLose(view, own))
     return `Kubernetes has lost quorum and cannot remove ${name}: start the other servers, or run "clusterctl k3s recover"`;
-  return '';
+  return undefined;
 }
 
-/** Returns the reason why an operator must not discard the Kubernetes cluster now, or an empty string if no server is ready. */
-export function forgetRefusal(view: ClusterView): string {
+/** Returns the reason why an operator must not discard the Kubernetes cluster now, or undefined if no server is ready. */
+export function forgetRefusal(view: ClusterView): string | undefined {
   const names = readyServers(view).map(({ name }) => name);
   return names.length === 0
-    ? ''
+    ? undefined
     : `Kubernetes is still running on ${names.join(', ')}: run "clusterctl k3s forget" only if the Kubernetes cluster cannot be recovered`;
 }

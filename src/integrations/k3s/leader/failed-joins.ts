@@ -12,7 +12,7 @@ import {
   holdersOf,
   isAway,
   isHere,
-  isServing,
+  isReadyServer,
   majorityOf,
   serverCandidates,
   serversWanted,
@@ -79,7 +79,7 @@ export function replaceable(view: ClusterView, unjoinable: readonly Holder[]): H
 export function mayLose(view: ClusterView, leaving: Holder): boolean {
   const servers = holdersOf(view, roles.server);
   const hasMajority = (voters: readonly Holder[]) =>
-    voters.filter(isServing).length >= majorityOf(voters.length);
+    voters.filter(isReadyServer).length >= majorityOf(voters.length);
   const others = servers.filter(({ node }) => node !== leaving.node);
   return hasNeverJoined(view, leaving)
     ? hasMajority(others.filter(each => !hasNeverJoined(view, each)))

@@ -7,46 +7,58 @@ import type { OperationView } from '../../../model/operations.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { roles } from '../names.ts';
 
-import { coordinatorOf, holdersOf, isAway, operationsUnderWay } from '../view.ts';
-import { advanced } from './progress.ts';
+import { coordinatorOf, holdersOf, isAway } from '../view.ts';
 
 /** Reason codes that a server reports when it cannot recover the cluster. */
 const unable = ['no-datastore', 'no-snapshot', 'snapshot-of-other-cluster', 'foreign-k3s'];
 
-/**
- * Decisions for a recovery in progress: revoke the roles of all other servers, make the chosen server the coordinator, and record the
- * steps.
- */
-export function recoveryDecisions(view: ClusterView, recovery: OperationView): Decision[] {
-  const { id, node, steps } = recovery;
-  const earlier = operationsUnderWay(view, 'recover')
-    .filter(each => each.id !== id)
-    .map(each => failed(each, 'superseded'));
+export interface RecoveryProgress {
+  /** Set if the recovery cannot go on. */
+  readonly failure: { readonly reason: string; readonly detail: string } | undefined;
+  /** Whether the chosen server has found the data. */
+  readonly isAble: boolean;
+  /** Whether all other servers have lost their roles and stopped. */
+  readonly isFenced: boolean;
+  readonly hasReset: boolean;
+}
+
+export function recoveryProgress(view: ClusterView, recovery: OperationView): RecoveryProgress {
+  const { id, node } = recovery;
   const servers = holdersOf(view, roles.server);
-  const report = servers.find(each => each.node === node)?.report;
-  if (!servers.some(each => each.node === node)) return [...earlier, failed(recovery, 'no-server')];
-  if (report?.state === 'failing' && report.step === 'check' && unable.includes(report.reason))
-    return [...earlier, failed(recovery, report.reason, report.detail)];
-  const hasRestored = report?.status?.recovered === id;
-  const isAble = hasRestored || steps[0]?.state === 'done' || report?.status?.canRecover === id;
-  const others = servers.filter(each => each.node !== node);
-  const isFenced = isAble && others.length === 0 && stillServing(view, node).length === 0;
-  const progress = advanced(recovery, [isAble, isFenced || hasRestored, hasRestored]);
-  if (!isAble) return [...earlier, ...progress];
-  const revoked = others.map(
+  const status = servers.find(each => each.node === node)?.report?.status;
+  const hasReset = status?.recovered === id;
+  const isAlone = servers.every(each => each.node === node) && stillServing(view, node).length === 0;
+  return {
+    failure: failureOf(view, recovery),
+    isAble: hasReset || status?.canRecover === id,
+    isFenced: hasReset || isAlone,
+    hasReset,
+  };
+}
+
+function failureOf(view: ClusterView, { id, node }: OperationView): RecoveryProgress['failure'] {
+  const later = view.operations.find(each => each.kind === 'recover' && each.id > id);
+  if (later) return { reason: 'superseded', detail: `operation ${later.id} replaces it` };
+  const server = holdersOf(view, roles.server).find(each => each.node === node);
+  if (!server) return { reason: 'no-server', detail: 'the member is no longer a Kubernetes server' };
+  const { report } = server;
+  const isUnable = report?.state === 'failing' && report.step === 'check' && unable.includes(report.reason);
+  return isUnable ? report : undefined;
+}
+
+/** Revokes the roles of all other servers, and makes the chosen server the coordinator. */
+export function recoveryDecisions(view: ClusterView, recovery: OperationView): Decision[] {
+  const { node, steps } = recovery;
+  // Until the log has the end of the check, an operator can cancel.
+  if (steps[0]?.state !== 'done' || failureOf(view, recovery)) return [];
+  const others = holdersOf(view, roles.server).filter(each => each.node !== node);
+  const decisions = others.map(
     ({ role, node: other, token }): Decision => ({ kind: 'revoke', service, role, node: other, token }),
   );
   const coordinator = coordinatorOf(view);
-  const from = coordinator?.token ?? 0;
-  const moved: Decision[] =
-    coordinator?.node === node ? [] : [{ kind: 'move', service, role: roles.coordinator, node, from }];
-  return [...earlier, ...revoked, ...moved, ...progress];
-}
-
-/** @param detail why the first step failed */
-function failed({ id, steps }: OperationView, reason: string, detail = ''): Decision {
-  const explained = steps.map((step, at) => (at === 0 && detail !== '' ? { ...step, detail } : step));
-  return { kind: 'advance-operation', id, steps: explained, outcome: 'failed', reason };
+  if (coordinator?.node !== node)
+    decisions.push({ kind: 'move', service, role: roles.coordinator, node, from: coordinator?.token ?? 0 });
+  return decisions;
 }
 
 /** Members that have not yet reported that their k3s server has stopped, including suspect members. */

@@ -7,8 +7,8 @@ import { certificateWarningMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { type Kind, unitOf } from './service-unit.ts';
 
-/** Returns a message that lists the expiring certificates and explains how to renew them, or an empty string if none are expiring. */
-export async function certificateProblem(host: Host, kind: Kind, nowMs: number): Promise<string> {
+/** Returns a message that lists the expiring certificates and explains how to renew them, or undefined if none are expiring. */
+export async function certificateProblem(host: Host, kind: Kind, nowMs: number): Promise<string | undefined> {
   const folder = `${folders.data}/${kind === 'server' ? 'server/tls' : 'agent'}`;
   // Skip CA certificates, because a restart does not renew them.
   const names = (await host.listFolder(folder)).filter(name => name.endsWith('.crt') && !/-ca\./.test(name));
@@ -16,7 +16,7 @@ export async function certificateProblem(host: Host, kind: Kind, nowMs: number):
   for (const name of names)
     if (endOf(await host.readFile(`${folder}/${name}`)) < nowMs + certificateWarningMs) ending.push(name);
   return ending.length === 0
-    ? ''
+    ? undefined
     : oneLine(
         // The fix comes first, because long lines are truncated.
         `k3s certificates have expired or will expire soon: run "systemctl restart ${unitOf(kind)}" to renew them; pods keep running (${ending.join(', ')})`,

@@ -7,7 +7,7 @@ import type { ClusterView } from '../../../model/view.ts';
 import { flannelStaggerMs, startDeadlineMs } from '../limits.ts';
 import { roles } from '../names.ts';
 import { losesFlannel, versionOf } from '../versions.ts';
-import { holdersOf, isHere, isServing, nodeOf } from '../view.ts';
+import { holdersOf, isHere, isReadyServer, nodeOf } from '../view.ts';
 import type { Restarts } from './restarts.ts';
 
 export class FlannelWatch {
@@ -51,6 +51,6 @@ function isOwnTurn(view: ClusterView, lostMs: number): boolean {
   const before = others.filter(({ node }) => node < view.self.id);
   return (
     lostMs >= before.length * flannelStaggerMs &&
-    others.every(each => !isHere(each.member) || isServing(each))
+    others.every(each => !isHere(each.member) || isReadyServer(each))
   );
 }

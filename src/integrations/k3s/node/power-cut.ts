@@ -111,10 +111,10 @@ export async function templateWarnings(host: Host): Promise<readonly Warning[]> 
   ];
 }
 
-/** Syncs the k3s files to disk. Resolves with an error message, or with an empty string on success. */
-export async function syncFiles(host: Host): Promise<string> {
+/** Syncs the k3s files to disk. Resolves with an error message, or with undefined on success. */
+export async function syncFiles(host: Host): Promise<string | undefined> {
   const { exitCode, stderr } = await host.run('sync', ['--file-system', folders.data, folders.etc], {
     timeoutMs: copyTimeoutMs,
   });
-  return exitCode === 0 ? '' : `cannot sync the k3s files to disk: ${oneLine(stderr)}`;
+  return exitCode === 0 ? undefined : `cannot sync the k3s files to disk: ${oneLine(stderr)}`;
 }

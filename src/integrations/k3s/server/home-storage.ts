@@ -13,11 +13,11 @@ import { defaultClassAnnotation, sharedClass, volumePathPattern } from '../tenan
 /**
  * Writes the StorageClass manifest for k3s to apply. Must be called on every server, because any of them might be the one that applies
  * manifests. If the home folders are no longer shared, the manifest has no objects, and k3s deletes the class.
- * @returns why pods cannot use the home folders; empty when there is no problem
+ * @returns why pods cannot use the home folders; undefined when there is no problem
  */
-export async function offerHomeStorage(host: Host, view: ClusterView): Promise<string> {
+export async function offerHomeStorage(host: Host, view: ClusterView): Promise<string | undefined> {
   const storage = storageInUse(view);
-  if (storage === undefined) return '';
+  if (storage === undefined) return undefined;
   const present = await textOf(host, files.homeManifest);
   // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is for the provisioner's
   // helper pod and includes a shell. No images are found if an operator has disabled the built-in provisioner.
@@ -27,25 +27,25 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   );
   const isOffered = provisioner !== undefined && helper !== undefined;
   const text = `${confMark}\n${isOffered ? manifest(provisioner, helper) : ''}`;
-  if (present === text || (present === undefined && !isOffered)) return '';
+  if (present === text || (present === undefined && !isOffered)) return undefined;
   // Wait until the shared storage is mounted. Otherwise, the folder for the volumes would be created on the local disk.
-  if (isOffered && !(await isMounted(host))) return '';
-  const problem = isOffered ? await checkFolder(host) : '';
-  if (problem === '') await host.writeFile(files.homeManifest, text, { mode: 0o600 });
+  if (isOffered && !(await isMounted(host))) return undefined;
+  const problem = isOffered ? await checkFolder(host) : undefined;
+  if (problem === undefined) await host.writeFile(files.homeManifest, text, { mode: 0o600 });
   return problem;
 }
 
 /**
  * Checks the parent folder of all volumes, which controllers/homes/entries.ts creates. A user could have put a symbolic link there while
  * /cluster was writable.
- * @returns why the folder cannot be used; empty when there is no problem
+ * @returns why the folder cannot be used; undefined when there is no problem
  */
-async function checkFolder(host: Host): Promise<string> {
+async function checkFolder(host: Host): Promise<string | undefined> {
   const options = { timeoutMs: volumesTimeoutMs };
   const { exitCode, stdout, stderr } = await host.run('stat', ['--format=%F %U', volumesFolder], options);
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
   // The shared storage may map a member's root user to the `nobody` user.
-  if (/^directory (root|nobody)$/.test(stdout.trim())) return '';
+  if (/^directory (root|nobody)$/.test(stdout.trim())) return undefined;
   return `cannot use ${volumesFolder} for Kubernetes because it belongs to another user: remove the folder`;
 }
 

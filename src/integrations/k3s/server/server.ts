@@ -78,7 +78,7 @@ export class K3sServer {
     const state = running ? await this.#look(host, view) : { problem: 'k3s is not running', node: undefined };
     const pass = { view, assignment, token, isFirst, isCoordinator, isLeaving, ...own, ...state };
     const why = whyAdmission(pass);
-    if (why !== '') return this.#admission(pass, why);
+    if (why !== undefined) return this.#admission(pass, why);
     const other = readyServers(view).find(({ id }) => id !== view.self.id);
     // Reuse the old join setting only if a datastore exists. Without a datastore, the setting would make k3s create another cluster or join
     // a former server.
@@ -152,8 +152,8 @@ export class K3sServer {
     if (running && installation?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const why = whyNotReady(node, restarts.isStarting);
-    const isLost = await this.#flannel.isDue(host, view, restarts, why === '');
-    if (why === '') {
+    const isLost = await this.#flannel.isDue(host, view, restarts, why === undefined);
+    if (why === undefined) {
       restarts.ready(view.nowMs);
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
@@ -248,25 +248,32 @@ const fixedInEtcd: ReadonlySet<string> = new Set([
   'datastore-differs',
 ]);
 
-/** Why a server's node is not ready; empty if it is. */
-function whyNotReady(node: KubeNode | undefined, isStarting: boolean): string {
+/** Why a server's node is not ready; undefined if it is. */
+function whyNotReady(node: KubeNode | undefined, isStarting: boolean): string | undefined {
   if (!node) return 'the node is not registered yet';
   if (!node.ready) return `the node is not ready: ${node.why}`;
   // An unlabelled node looks like a worker, so deleting it would leave its etcd member behind (k3s, pkg/etcd/member_controller.go). Wait
   // only after a start, because k3s does not restore the control plane's label if somebody removes it later.
   const isUnlabelled = isStarting && serverLabels.some(label => !(label in node.labels));
-  return isUnlabelled ? 'k3s has not labelled the node as a server yet' : '';
+  return isUnlabelled ? 'k3s has not labelled the node as a server yet' : undefined;
 }
 
-/** Why the coordinator must admit this server before k3s starts; empty if no admission is needed. */
-function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, installation, assignment }: Pass): string {
-  if (isFirst) return '';
+/** Why the coordinator must admit this server before k3s starts; undefined if no admission is needed. */
+function whyAdmission({
+  isFirst,
+  isCoordinator,
+  isLeaving,
+  traces,
+  installation,
+  assignment,
+}: Pass): string | undefined {
+  if (isFirst) return undefined;
   // A datastore from an earlier role assignment is stale: it lacks all writes made since that assignment ended.
   const isCurrent = installation?.token === assignment.token || (traces.isMember && isCoordinator);
   if (!isCurrent) return 'ask the coordinator to admit this node';
   // If this server was removed from etcd, its settings must be corrected before k3s starts. On startup, k3s moves the datastore aside and
   // joins whichever server is named in the settings.
-  if (!traces.isRemoved) return '';
+  if (!traces.isRemoved) return undefined;
   if (isLeaving) throw new Waiting('admission', "this node's role is being unassigned");
   return 'ask the coordinator to admit this node again: it was removed from etcd';
 }

@@ -186,10 +186,14 @@ export async function endRecording(host: Host): Promise<void> {
 
 /**
  * Dumps the accounting data for the next controller, with a short timeout. Call this after slurmdbd has stopped. Resolves with a message if
- * data may have been lost. Resolves with an empty string if the dump succeeded or there is nothing to dump.
+ * data may have been lost. Resolves with undefined if the dump succeeded or there is nothing to dump.
  */
-export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: string): Promise<string> {
-  if (!(await isOurs(host))) return '';
+export async function writeLastAccounts(
+  host: Host,
+  mutex: SerialQueue,
+  mark: string,
+): Promise<string | undefined> {
+  if (!(await isOurs(host))) return undefined;
   // An earlier dump may still be running.
   const times = { timeoutMs: accountsLastWriteMs, pollMs: stopPollMs };
   if (!(await waitUntil(host, times, () => mutex.isFree)))
@@ -199,7 +203,7 @@ export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: st
       // If this node has not loaded the dump from the state folder yet, that dump is still the latest.
       if ((await contentMark(host)) === mark && (await pidOf(host, mariadbd)) !== undefined)
         await dumpContent(host, accountsLastWriteMs);
-      return '';
+      return undefined;
     } catch (error) {
       return `accounting data recorded since the last dump has been lost: ${messageOf(error)}`;
     }

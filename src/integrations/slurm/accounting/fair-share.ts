@@ -14,7 +14,7 @@ import { outputOf, squeue } from '../commands.ts';
 import { pidOf, slurmctld } from '../daemons/daemons.ts';
 import { userJobsMax } from '../limits.ts';
 import { files, folders, newcomerPrefix } from '../names.ts';
-import { isServing } from '../plan/candidates.ts';
+import { isControllerReady } from '../plan/candidates.ts';
 
 /** The associations in this account belong to ClusterOS. Users that an operator has put into another account are left alone. */
 const account = 'clusteros';
@@ -149,7 +149,8 @@ export function regularAssociations() {
     const goal = `${token} ${await pidOf(host, slurmctld)} ${version} ${await textOrEmpty(host, '/etc/passwd')}`;
     const newcomers = await newcomersOn(host);
     const isCurrent = goal === last.goal && view.nowMs - last.atMs < intervalMs;
-    if (!isServing(view) || (isCurrent && newcomers.length === 0)) return { status: { accountingVersion } };
+    if (!isControllerReady(view) || (isCurrent && newcomers.length === 0))
+      return { status: { accountingVersion } };
     for (const uid of newcomers) await host.removeFile(`${folders.mail}/${newcomerPrefix}${uid}`);
     const { users = [] } = settingsIn(view) ?? {};
     // A directory service may know a user of the cluster without listing her.

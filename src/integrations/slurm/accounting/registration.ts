@@ -9,7 +9,7 @@ import { outputOf } from '../commands.ts';
 import { pidOf, slurmctld, slurmdbd, stopDaemon } from '../daemons/daemons.ts';
 import { controllerStopTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
-import { isServing } from '../plan/candidates.ts';
+import { isControllerReady } from '../plan/candidates.ts';
 import { mariadbd } from './database.ts';
 
 /** How long a running slurmctld gets to register. It connects to slurmdbd every ten seconds. */
@@ -39,7 +39,7 @@ export class Registration {
     const wait = waiting('registered', 'waiting for slurmctld to register with slurmdbd');
     const pid = await pidOf(host, slurmctld);
     const daemons = await daemonsOn(host);
-    if (pid === undefined || !isServing(view) || !(await sendsRecords(host))) return wait;
+    if (pid === undefined || !isControllerReady(view) || !(await sendsRecords(host))) return wait;
     // Only a registration sets the protocol version. A cluster that was added with sacctmgr has the version 0.
     const query = ['sacctmgr', '--noheader', '--parsable2', 'show', 'cluster', 'format=cluster,rpc'] as const;
     const name = /^ClusterName=(.*)$/m.exec(await textOrEmpty(host, files.controllerConf))?.[1];

@@ -19,11 +19,11 @@ const companionFiles: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Why SLURM cannot use the configuration `text`; empty if it can, or if SLURM is not installed.
+ * Why SLURM cannot use the configuration `text`; undefined if it can, or if SLURM is not installed.
  * @throws ServiceError if scontrol times out or is killed; the configuration may still be valid
  */
-export async function faultIn(host: Host, text: string): Promise<string> {
-  if ((await host.which('scontrol')) === undefined) return '';
+export async function faultIn(host: Host, text: string): Promise<string | undefined> {
+  if ((await host.which('scontrol')) === undefined) return undefined;
   for (const [pattern, name] of companionFiles) {
     const setting = pattern.exec(text)?.[0];
     const path = `${folders.conf}/${name}`;
@@ -39,7 +39,7 @@ export async function faultIn(host: Host, text: string): Promise<string> {
     if (wasKilled(outcome))
       throw new ServiceError('unexpected', `cannot check the SLURM settings: ${stderr}`, { hasWaited: true });
     const output = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
-    return oneLine(output.replace(/^Unable to process configuration.*/m, ''));
+    return oneLine(output.replace(/^Unable to process configuration.*/m, '')) || undefined;
   } finally {
     await host.removeFile(files.checkedConf);
   }
@@ -47,12 +47,13 @@ export async function faultIn(host: Host, text: string): Promise<string> {
 
 /**
  * The fatal error that slurmd reports for the checked configuration, such as "PrologFlags=Contain is required for use with
- * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the node's GPUs and exits (slurmd(8)). In 24.11, however, slurmd
+ * job_container/tmpfs"; undefined if there is none. With -G, slurmd prints the node's GPUs and exits (slurmd(8)). In 24.11, however, slurmd
  * keeps running and has to be killed after the timeout.
  */
-async function contradictionIn(host: Host): Promise<string> {
+async function contradictionIn(host: Host): Promise<string | undefined> {
   // slurmd logs "Unable to find node record for NAME" to the journal. The name tells the reader that this is harmless.
   const args = ['-G', '-N', 'dummy-node-for-settings-check', '-f', files.checkedConf];
   const { stdout, stderr } = await host.run('slurmd', args, { timeoutMs: confCheckTimeoutMs });
-  return oneLine(/fatal: (.*)/.exec(`${stderr}${stdout}`)?.[1] ?? '');
+  const [, fatal] = /fatal: (.+)/.exec(`${stderr}${stdout}`) ?? [];
+  return fatal && oneLine(fatal);
 }

@@ -12,11 +12,11 @@ export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSe
   return settingsOf(settings[service]);
 }
 
-/** Why this node cannot read the settings in the cluster state; empty when it can. */
-export function unreadableSettings({ settings }: ClusterView): string {
+/** Why this node cannot read the settings in the cluster state; undefined when it can. */
+export function unreadableSettings({ settings }: ClusterView): string | undefined {
   const decided = settings[service];
   const refusal = decided && refusalOf(decided);
-  if (!refusal) return '';
+  if (!refusal) return undefined;
   return `cannot read the SLURM settings in log entry ${decided.version} (${refusal}): upgrade ClusterOS on this node, or apply the settings again`;
 }
 

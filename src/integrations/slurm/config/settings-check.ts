@@ -21,7 +21,7 @@ import {
   controllerAssignment,
   controllerCandidates,
   controllerNode,
-  isServing,
+  isControllerReady,
 } from '../plan/candidates.ts';
 import { faultIn } from './conf-check.ts';
 import { settingsIn, unreadableSettings } from './node-resources.ts';
@@ -71,10 +71,9 @@ async function refusalOf(
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
   const conf = slurmConfText({ clusterName: view.clusterName, controllers, settings, local: '' });
   const fault = await faultIn(host, conf);
+  if (fault === undefined) return undefined;
   const line = settings.extra.findIndex(each => fault.includes(each.split('=')[0] ?? each));
-  return fault === ''
-    ? undefined
-    : { refused: `SLURM rejected these settings: ${fault}`, path: line < 0 ? [] : ['extra', line] };
+  return { refused: `SLURM rejected these settings: ${fault}`, path: line < 0 ? [] : ['extra', line] };
 }
 
 /** Names the controller candidates if none of them has the accounting software. Otherwise, the controller goes to one that has. */
@@ -100,7 +99,8 @@ export function pendingAccounting(view: ClusterView): Decision[] {
   const settings = settingsIn(view);
   const holder = controllerNode(view);
   const { pending, ...accounting } = settings.accounting;
-  if (!pending || !holder || !canAccount(holder) || !isServing(view) || unreadableSettings(view)) return [];
+  if (!pending || !holder || !canAccount(holder) || !isControllerReady(view) || unreadableSettings(view))
+    return [];
   return [
     {
       kind: 'configure',

@@ -77,7 +77,7 @@ export async function missingControllerStep(
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
   const unreadable = unreadableSettings(view);
-  if (unreadable !== '') return waiting('slurmctld', unreadable);
+  if (unreadable !== undefined) return waiting('slurmctld', unreadable);
   const { wanted, plain } = await confsFor(host, view);
   const start = (conf: string, fallback: string, saved = false) =>
     startWithFallback(host, {
@@ -127,7 +127,7 @@ export async function missingControllerStep(
   if (present !== wanted && refusal.text !== wanted)
     return action('slurmctld', 'restart slurmctld with new settings', async () => {
       const why = await faultIn(host, wanted);
-      if (why === '') await start(wanted, present, await stopController(host));
+      if (why === undefined) await start(wanted, present, await stopController(host));
       else Object.assign(refusal, { text: wanted, why });
     });
   // slurmctld is using the current settings, so clear the record of any rejected configuration.

@@ -44,7 +44,8 @@ export function controllerMaintenance(parts: {
       problem: 'a failover would lose new jobs, because the queue cannot be copied',
       warns: true,
       async run() {
-        if (copies.problem() !== '') throw new Error(copies.problem());
+        const problem = copies.problem();
+        if (problem !== undefined) throw new Error(problem);
       },
     },
     { problem: 'cannot check who may submit jobs', warns: true, run: submitterWatch(counterparts) },
@@ -61,7 +62,7 @@ export function controllerMaintenance(parts: {
         const problem = await unrecordedMutex.run(() =>
           offerUnrecorded(host, jobs => record(jobs.map(recordOf))),
         );
-        return { detail: [detail, problem].filter(each => each !== '').join('; ') };
+        return { detail: [detail, problem].filter(Boolean).join('; ') };
       },
     },
   ];

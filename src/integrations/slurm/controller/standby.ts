@@ -50,7 +50,8 @@ export async function standBy(
     const borrow = () => borrowLease(host, view, taken, settings);
     const lost = await endServing(host, settings, assignmentMark(view.clusterId, taken), borrow);
     await giveUpState(host, settings, taken, wasHolder && former.token === taken);
-    if (wasHolder) reports.push({ ...report, role: 'controller', state: 'released', detail: oneLine(lost) });
+    if (wasHolder)
+      reports.push({ ...report, role: 'controller', state: 'released', detail: oneLine(lost ?? '') });
   } catch (error) {
     const { reason, message: detail } = serviceErrorFrom(error);
     return [{ ...report, role: 'controller', state: 'failing', step: 'release', reason, detail }];
@@ -72,18 +73,18 @@ export async function standBy(
  * Stops slurmctld and the accounting daemons, if ClusterOS has started them, and lets the standby nodes copy the final state.
  * @param mark identifies the role assignment under which slurmctld ran
  * @param extendLease see `stopController`
- * @returns why accounting data may be lost; empty if the data is complete
+ * @returns why accounting data may be lost; undefined if the data is complete
  */
 export async function endServing(
   host: Host,
   settings: StandbySettings,
   mark: string,
   extendLease: () => Promise<boolean>,
-): Promise<string> {
+): Promise<string | undefined> {
   const { copies, accounting } = settings;
   const hasController = (await ownController(host)) !== undefined;
   // The previous agent may have died after it had stopped slurmctld, and before the last dump.
-  if (!hasController && (await pidOf(host, mariadbd)) === undefined) return '';
+  if (!hasController && (await pidOf(host, mariadbd)) === undefined) return undefined;
   settings.isEnding = true;
   try {
     await endRecording(host);

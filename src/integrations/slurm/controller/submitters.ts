@@ -48,7 +48,7 @@ export function submitterWatch(counterparts: Counterparts) {
       ...removed.map(({ uid, name }) => `${uid} ${name} was removed from the cluster`),
       ...uids().flatMap(uid => {
         const clash = clashOf(survey, uid);
-        return clash === ''
+        return clash === undefined
           ? []
           : `${uid} ${clash}: ask an administrator to run "clusterctl user add" for you`;
       }),

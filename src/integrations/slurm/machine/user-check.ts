@@ -11,7 +11,7 @@ import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { squeue } from '../commands.ts';
 import { queueUsersMax, userCheckMs, usersShownMax } from '../limits.ts';
-import { controllerNode, isServing } from '../plan/candidates.ts';
+import { controllerNode, isControllerReady } from '../plan/candidates.ts';
 import { every } from './interval.ts';
 
 /** Resolves with the report fields that describe a problem, if any. Rejects with a ServiceError if the users cannot be checked. */
@@ -57,7 +57,7 @@ export function userWatch(counterparts: Counterparts): Check {
     usersVersion = view.settings.users?.version;
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
-    if (isServing(view) && isDue(view.nowMs)) {
+    if (isControllerReady(view) && isDue(view.nowMs)) {
       const answer = await counterparts.ask(controller, 'slurm.queueUsers', null);
       if (answer !== undefined)
         found = await differences(

@@ -5,7 +5,7 @@ import { isCurrent, isEvacuating, keepReason, reasonsOf, workOf } from '../../..
 import { hasJoined } from '../../../model/joins.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { service } from '../names.ts';
-import { controllerAssignment, controllerCandidates, isServing } from './candidates.ts';
+import { controllerAssignment, controllerCandidates, isControllerReady } from './candidates.ts';
 
 /** The reasons for which ClusterOS must drain the node in SLURM, in one line; empty if there are none. */
 export function ownReasons(node: ViewNode | undefined): string {
@@ -39,7 +39,7 @@ export function slurmWork(view: ClusterView, node: ViewNode): readonly Work[] {
   if (controller?.node === node.id && successorsOf(view, node).length > 0)
     return [...jobs, { text: 'the SLURM controller has not moved to another member yet', isKnown: false }];
   // The next controller may still need this node's copy of the queue.
-  if (controller?.former?.node === node.id && !isServing(view))
+  if (controller?.former?.node === node.id && !isControllerReady(view))
     return [...jobs, { text: 'the SLURM controller is not ready on another member yet', isKnown: false }];
   return jobs;
 }

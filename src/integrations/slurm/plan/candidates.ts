@@ -23,7 +23,7 @@ export function ownNode({ nodes, self }: Pick<ClusterView, 'nodes' | 'self'>): V
 }
 
 /** Whether the controller reports that it is ready. */
-export function isServing(view: ClusterView): boolean {
+export function isControllerReady(view: ClusterView): boolean {
   const assignment = controllerAssignment(view);
   return assignment !== undefined && reportOf(view.nodes, assignment)?.state === 'ready';
 }
@@ -33,16 +33,16 @@ export const canAccount = ({ capabilities }: ViewNode) => capabilities.includes(
 export const slurmUidOf = (node: ViewNode | undefined) => node?.facts.slurmUid;
 
 /**
- * Explains that the account slurm has another UID on `node` than on the controller; empty if it has the same. The daemons trust only
+ * Explains that the account slurm has another UID on `node` than on the controller; undefined if it has the same. The daemons trust only
  * messages from their own SlurmUser, so jobs on such a node would hang. Before there is a controller, the most common UID counts.
  */
-export function uidProblem(view: ClusterView, node: ViewNode): string {
+export function uidProblem(view: ClusterView, node: ViewNode): string | undefined {
   const own = slurmUidOf(node);
   const groups = [...Map.groupBy(view.nodes.filter(slurmUidOf), slurmUidOf).values()];
   const [[common] = []] = groups.toSorted((a, b) => b.length - a.length);
   const model = controllerNode(view) ?? common;
   const wanted = slurmUidOf(model);
-  if (own === undefined || wanted === undefined || own === wanted) return '';
+  if (own === undefined || wanted === undefined || own === wanted) return undefined;
   const fix = `run "usermod --uid ${wanted} slurm" and "systemctl restart node-agent"`;
   return `the user slurm has UID ${own} on this machine, but UID ${wanted} on ${model?.name}: ${fix}`;
 }
@@ -71,7 +71,7 @@ export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   const release = controllerAssignment(view) ? holder && releaseIn(holder) : newest;
   const others = able
     .filter(node => node !== holder && (release ?? releaseIn(node)) === (releaseIn(node) ?? release))
-    .filter(node => uidProblem(view, node) === '');
+    .filter(node => uidProblem(view, node) === undefined);
   return [
     ...(holder ? [holder] : []),
     ...others.filter(({ standing }) => standing === 'voter'),

@@ -68,10 +68,10 @@ export function withoutStartLines(text: string): string {
   return at < 0 ? text : text.slice(0, at);
 }
 
-/** Why the running slurmctld cannot find or record lost jobs; empty if it can. */
-export async function startProblem(host: Host): Promise<string> {
+/** Why the running slurmctld cannot find or record lost jobs; undefined if it can. */
+export async function startProblem(host: Host): Promise<string | undefined> {
   const lines = (await textOrEmpty(host, files.controllerConf)).split('\n');
-  return lines.find(line => line.startsWith(problemMark))?.slice(problemMark.length) ?? '';
+  return lines.find(line => line.startsWith(problemMark))?.slice(problemMark.length);
 }
 
 /** When the running slurmctld started from a queue that may be outdated, in seconds since the Unix epoch; undefined if it did not. */

@@ -65,6 +65,15 @@ local function keep(job)
   environment[config.request_variable] = request
 end
 
+local function contains(whole, part)
+  return whole:find(part, 1, true) ~= nil
+end
+
+local function is_set(value)
+  return value ~= nil and value ~= ""
+end
+
+-- Nil if the file cannot be read.
 local function content(path)
   local file = io.open(path)
   if not file then return end
@@ -73,27 +82,43 @@ local function content(path)
   return all
 end
 
+-- The low byte is the state, and the others are flags. Pending, running and suspended come before all ends (slurm.h, job_states).
+local function has_ended(job)
+  return job.job_state % 256 >= 3
+end
+
 -- A user's only job outranks fair share. SLURM updates that once a minute, and until then a new user has no share at all.
 local function prefer_only_job(job)
-  if job.array_inx or (job.min_nodes > 1 and job.min_nodes ~= slurm.NO_VAL) then return end
+  local spans_nodes = job.min_nodes > 1 and job.min_nodes ~= slurm.NO_VAL
+  if job.array_inx or spans_nodes then return end
   -- Without this weight, accounting is off, or the lab has a policy of its own.
-  if not content(config.controller_conf):find("\nPriorityWeightFairshare=" .. config.fair_share_weight .. "\n", 1, true) then return end
+  local our_weight = "\nPriorityWeightFairshare=" .. config.fair_share_weight .. "\n"
+  if not contains(content(config.controller_conf), our_weight) then return end
   for _, other in pairs(slurm.jobs) do
-    if other.user_id == job.user_id and other.job_state % 256 < 3 then return end
+    if other.user_id == job.user_id and not has_ended(other) then return end
   end
   job.site_factor = 2 * config.fair_share_weight
 end
 
+-- The first word of a setting in slurm.conf, in lower case. The last line counts.
+local function setting(name)
+  return content(config.controller_conf):lower():match(".*\n" .. name .. "%s*=%s*(%S+)")
+end
+
 local function warn_about_mail(job)
-  if job.mail_type == 0 or job.mail_type == slurm.NO_VAL16 or content(config.has_webhook) or content("/usr/bin/mail") then return end
-  if content(config.controller_conf):lower():match(".*\nmailprog=(%S+)") ~= config.mail_program then return end
+  local wants_mail = job.mail_type ~= 0 and job.mail_type ~= slurm.NO_VAL16
+  if not wants_mail then return end
+  local can_send = content(config.has_webhook) or content("/usr/bin/mail")
+  if can_send or setting("mailprog") ~= config.mail_program then return end
   slurm.log_user('%s', 'warning: no mail will be sent. For notifications, ask an administrator to run "clusterctl cluster notify set"')
 end
 
 local function warn_about_tmp(job)
   local output = job.std_out or "slurm.out"
   if output:sub(1, 1) ~= "/" then output = (job.work_dir or "") .. "/" .. output end
-  if (job.script or "") == "" or not (output:find("^/tmp/") or output:find("^/dev/shm/")) or not content(config.namespace_conf) then return end
+  local is_in_tmp = output:find("^/tmp/") or output:find("^/dev/shm/")
+  if not is_set(job.script) or not is_in_tmp then return end
+  if not content(config.namespace_conf) then return end
   slurm.log_user('%s', "warning: the output will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder")
 end
 
@@ -133,12 +158,14 @@ end
 local function count_accepted()
   local fresh = { jobs = slurm.jobs, sizes = {}, places = {}, bytes = {} }
   for _, job in pairs(slurm.jobs) do
-    local id, user, tasks = job.job_id, job.user_id, math.max(1, job.array_task_cnt or 1)
-    local size = accepted.sizes[id] or size_of(job)
-    fresh.sizes[id] = size
+    local user = job.user_id
+    local tasks = math.max(1, job.array_task_cnt or 1)
+    local size = accepted.sizes[job.job_id] or size_of(job)
+    fresh.sizes[job.job_id] = size
     fresh.places[user] = (fresh.places[user] or 0) + tasks
     -- The tasks of an array share the files, but each gets a copy of the arguments and the dependency.
-    fresh.bytes[user] = (fresh.bytes[user] or 0) + size.files + tasks * (size.arguments + #(job.orig_dependency or ""))
+    local task_bytes = size.arguments + #(job.orig_dependency or "")
+    fresh.bytes[user] = (fresh.bytes[user] or 0) + size.files + tasks * task_bytes
   end
   accepted = fresh
 end
@@ -155,15 +182,23 @@ end
 -- slurmctld renews its table once a second. Until then, what a user has sent counts against her, and against nobody else.
 local sent = {}
 
+-- MaxJobCount in slurm.conf(5).
+local default_queue_size = 10000
+
 local function beyond_share(job)
   if accepted.jobs ~= slurm.jobs then count_accepted() end
   if sent.at ~= os.time() then sent = { at = os.time(), places = {}, bytes = {} } end
-  local user, tasks = job.user_id, tasks_at_most(job.array_inx)
-  local sent_places, sent_bytes = sent.places[user] or 0, sent.bytes[user] or 0
-  local places, bytes = accepted.places[user] or 0, accepted.bytes[user] or 0
-  local new_bytes = #(job.script or "") + tasks * (bytes_in(job.argv) + #(job.dependency or ""))
-  local queue_size = tonumber(content(config.controller_conf):lower():match(".*\nmaxjobcount%s*=%s*(%d+)") or 10000)
-  local places_max, bytes_max = queue_size / 2, config.user_mib_max * 2 ^ 20
+  local user = job.user_id
+  local places = accepted.places[user] or 0
+  local bytes = accepted.bytes[user] or 0
+  local sent_places = sent.places[user] or 0
+  local sent_bytes = sent.bytes[user] or 0
+  local tasks = tasks_at_most(job.array_inx)
+  local task_bytes = bytes_in(job.argv) + #(job.dependency or "")
+  local new_bytes = #(job.script or "") + tasks * task_bytes
+  local queue_size = tonumber((setting("maxjobcount") or ""):match("^%d+") or default_queue_size)
+  local places_max = queue_size / 2
+  local bytes_max = config.user_mib_max * 2 ^ 20
   if places >= places_max then
     return string.format("you have %.0f jobs in the queue, with those that have just ended: wait some minutes", places)
   end
@@ -174,18 +209,21 @@ local function beyond_share(job)
   if places + sent_places >= places_max or bytes + sent_bytes + new_bytes > bytes_max then
     return "you are submitting too much at once", config.try_again
   end
-  sent.places[user], sent.bytes[user] = sent_places + tasks, sent_bytes + new_bytes
+  sent.places[user] = sent_places + tasks
+  sent.bytes[user] = sent_bytes + new_bytes
 end
 
 local function has_own_accounting()
-  return content(config.controller_conf):find(config.own_accounting, 1, true)
+  return contains(content(config.controller_conf), config.own_accounting)
 end
 
 -- SLURM refuses a user whom the accounting does not know, and a directory service may not list its people. The agent adds her
 -- when it finds the file (accounting/fair-share.ts).
 local function newcomer(job)
   if job.default_account or not has_own_accounting() then return end
-  assert(assert(io.open(string.format("%s%.0f", config.newcomer_prefix, job.user_id), "w")):close())
+  local path = string.format("%s%.0f", config.newcomer_prefix, job.user_id)
+  local file = assert(io.open(path, "w"))
+  assert(file:close())
   return 'the accounting does not know you yet. If this lasts, run "clusterctl status"', config.try_again
 end
 
@@ -193,81 +231,159 @@ end
 local function use_known_account(job)
   if not job.account or not job.default_account or not has_own_accounting() then return end
   local association = "\n" .. job.user_name .. "|" .. job.account .. "\n"
-  if not (content(config.lab_associations) or ""):find(association:lower(), 1, true) then job.account = job.default_account end
+  local is_known = contains(content(config.lab_associations) or "", association:lower())
+  if not is_known then job.account = job.default_account end
 end
 
+-- Nil for a number that the job has not set. SLURM marks that with a value that depends on the size of the field.
 local function given(value, unset)
-  return type(value) == "number" and value ~= (unset or slurm.NO_VAL) and value < 2 ^ 32 and value or nil
+  if type(value) ~= "number" or value >= 2 ^ 32 then return nil end
+  if value == (unset or slurm.NO_VAL) then return nil end
+  return value
 end
 
 -- The number and the type in a text such as "gres/gpu:a100:2".
 local function gpus_in(tres)
   local rest = tres and (tres .. ","):match("gpu([^,]*),")
   if not rest then return 0 end
-  return tonumber(rest:match("[:=](%d+)$") or 1), (rest:gsub("[:=]%d+$", "")):match("^:(.+)")
+  local count = tonumber(rest:match("[:=](%d+)$") or 1)
+  local without_count = rest:gsub("[:=]%d+$", "")
+  return count, without_count:match("^:(.+)")
 end
 
+-- `list` has a comma before and after each item.
 local function has_any(list, words)
   for word in words:gmatch("[^,|()]+") do
-    if list:find("," .. word .. ",", 1, true) then return true end
+    if contains(list, "," .. word .. ",") then return true end
+  end
+  return false
+end
+
+local function default_partition(partitions)
+  for name, each in pairs(partitions) do
+    if each.flag_default == 1 then return name end
   end
 end
 
--- What the job needs of each node, and of all together.
+-- What the job needs of each node, and of all together. Memory and scratch space are in MiB.
 local function needs_of(job, partitions)
-  local tasks, task_cores = given(job.num_tasks) or 1, given(job.cpus_per_task, slurm.NO_VAL16) or 1
+  local tasks = given(job.num_tasks) or 1
+  local task_cores = given(job.cpus_per_task, slurm.NO_VAL16) or 1
   local node_tasks = given(job.ntasks_per_node, slurm.NO_VAL16) or 1
-  local per_node, node_type = gpus_in(job.tres_per_node)
-  local per_task, task_type = gpus_in(job.tres_per_task)
-  local per_job, job_type = gpus_in(job.tres_per_job)
-  local gpu_type, partition = node_type or task_type or job_type, job.partition
-  for name, each in pairs(partitions) do
-    if not partition and each.flag_default == 1 then partition = name end
-  end
+  local gpus_per_node, node_type = gpus_in(job.tres_per_node)
+  local gpus_per_task, task_type = gpus_in(job.tres_per_task)
+  local gpus_per_job, job_type = gpus_in(job.tres_per_job)
+  local gpu_type = node_type or task_type or job_type
+  local features = job.features or ""
+  if gpu_type then features = features .. "&gpu:" .. gpu_type end
+  local nodes_for_tasks = node_tasks > 1 and math.ceil(tasks / node_tasks) or 1
   return {
-    partition = partition or "", words = (job.features or "") .. (gpu_type and "&gpu:" .. gpu_type or ""), task_cores = math.max(1, task_cores),
+    partition = job.partition or default_partition(partitions) or "",
+    features = features,
+    excluded = "," .. (job.exc_nodes or "") .. ",",
+    task_cores = math.max(1, task_cores),
+    core_memory = given(job.min_mem_per_cpu) or 0,
     node_cores = math.max(1, task_cores * node_tasks, given(job.pn_min_cpus, slurm.NO_VAL16) or 1),
-    node_gpus = math.max(per_node, per_task * node_tasks, math.min(1, per_job)), node_memory = given(job.min_mem_per_node) or 0,
-    core_memory = given(job.min_mem_per_cpu) or 0, scratch = given(job.pn_min_tmp_disk) or 0, tasks = tasks,
-    nodes = math.max(given(job.min_nodes) or 1, node_tasks > 1 and math.ceil(tasks / node_tasks) or 1),
-    cores = math.max(given(job.min_cpus) or 1, tasks * task_cores), gpus = math.max(per_job, per_task * tasks),
+    node_gpus = math.max(gpus_per_node, gpus_per_task * node_tasks, math.min(1, gpus_per_job)),
+    node_memory = given(job.min_mem_per_node) or 0,
+    node_scratch = given(job.pn_min_tmp_disk) or 0,
+    tasks = tasks,
+    nodes = math.max(given(job.min_nodes) or 1, nodes_for_tasks),
+    cores = math.max(given(job.min_cpus) or 1, tasks * task_cores),
+    gpus = math.max(gpus_per_job, gpus_per_task * tasks),
   }
+end
+
+-- Parses config.sites, which has a line for each node (config/one-site.ts).
+local function nodes_in(table_text)
+  local nodes = {}
+  local line = "\n(site%d+) (%S+) (%d+) (%d+) (%d+) (%d+) (%S+) (%S+)"
+  for site, name, cores, memory, scratch, gpus, partitions, features in table_text:gmatch(line) do
+    nodes[#nodes + 1] = {
+      site = site,
+      name = name,
+      cores = tonumber(cores),
+      memory = tonumber(memory),
+      scratch = tonumber(scratch),
+      gpus = tonumber(gpus),
+      partitions = partitions,
+      features = features,
+    }
+  end
+  return nodes
+end
+
+-- The cores of a node that the job could use: whole tasks, each with its memory.
+local function usable_cores(node, need)
+  local cores = node.cores
+  if need.core_memory > 0 then cores = math.min(cores, node.memory / need.core_memory) end
+  return cores - cores % need.task_cores
+end
+
+local function suits(node, need)
+  if usable_cores(node, need) < need.node_cores or node.gpus < need.node_gpus then return false end
+  if node.memory < need.node_memory or node.scratch < need.node_scratch then return false end
+  if not has_any(node.partitions, need.partition) or has_any(need.excluded, node.name) then return false end
+  for choice in need.features:gmatch("[^&,]+") do
+    if not has_any(node.features, choice) then return false end
+  end
+  return true
+end
+
+-- For each site, what its nodes can give to this job.
+local function offers_of(nodes, need)
+  local offers = {}
+  for _, node in ipairs(nodes) do
+    local offer = offers[node.site] or { nodes = 0, cores = 0, gpus = 0 }
+    offers[node.site] = offer
+    if suits(node, need) then
+      offer.nodes = offer.nodes + 1
+      offer.cores = offer.cores + usable_cores(node, need)
+      offer.gpus = offer.gpus + node.gpus
+    end
+  end
+  return offers
+end
+
+-- Whether the job has chosen its nodes or its sites, or has a constraint that cannot be combined with another.
+local function places_itself(job)
+  if is_set(job.req_nodes) or is_set(job.reservation) then return true end
+  local features = job.features or ""
+  local has_brackets_or_counts = (features .. (job.exc_nodes or "")):find("[%[*]")
+  local names_site = ("&" .. features):find("%Wsite[%d_]") or features:find(config.any_site)
+  return has_brackets_or_counts or names_site
+end
+
+-- Adds "[site1|site2]", with which all nodes of a job are at the same one (sbatch(1), --constraint).
+local function within_one(sites, constraint)
+  local one_site = "[" .. table.concat(sites, "|") .. "]"
+  if constraint == "" then return one_site end
+  if constraint:find("|") and not constraint:find("%(") then constraint = "(" .. constraint .. ")" end
+  return constraint .. "&" .. one_site
 end
 
 -- A job that no site could hold would be refused with the constraint, so it only gets a warning (config/one-site.ts).
 local function stay_in_site(job, partitions)
-  local nodes, own, excluded = content(config.sites), job.features or "", job.exc_nodes or ""
-  if not nodes or job.max_nodes == 1 then return end
+  local table_text = content(config.sites)
+  if not table_text or job.max_nodes == 1 then return end
   local need = needs_of(job, partitions)
-  if math.max(need.nodes, need.tasks, need.gpus) < 2 then return end
-  -- The job has chosen its nodes or its sites, or has a constraint that cannot be combined with another.
-  if (job.req_nodes or "") ~= "" or (job.reservation or "") ~= "" or (own .. excluded):find("[%[*]") then return end
-  if ("&" .. own):find("%Wsite[%d_]") or own:find(config.any_site) then return end
-  local names, have = {}, {}
-  for site, name, cores, memory, scratch, gpus, its_partitions, words in nodes:gmatch("\n(site%d+) (%S+) (%d+) (%d+) (%d+) (%d+) (%S+) (%S+)") do
-    if not have[site] then names[#names + 1], have[site] = site, { nodes = 0, cores = 0, gpus = 0 } end
-    cores = math.min(tonumber(cores), need.core_memory > 0 and memory / need.core_memory or math.huge)
-    cores = cores - cores % need.task_cores
-    local suits = cores >= need.node_cores and tonumber(gpus) >= need.node_gpus and tonumber(memory) >= need.node_memory and
-      tonumber(scratch) >= need.scratch and has_any(its_partitions, need.partition) and not has_any("," .. excluded .. ",", name)
-    for choice in need.words:gmatch("[^&,]+") do suits = suits and has_any(words, choice) end
-    local sum = have[site]
-    if suits then sum.nodes, sum.cores, sum.gpus = sum.nodes + 1, sum.cores + cores, sum.gpus + gpus end
+  local may_span_nodes = math.max(need.nodes, need.tasks, need.gpus) > 1
+  if not may_span_nodes or places_itself(job) then return end
+  local sites = {}
+  local fits = false
+  for site, offer in pairs(offers_of(nodes_in(table_text), need)) do
+    sites[#sites + 1] = site
+    if offer.nodes >= need.nodes and offer.cores >= need.cores and offer.gpus >= need.gpus then fits = true end
   end
-  table.sort(names)
-  local function within_site(constraint)
-    if constraint:find("|") and not constraint:find("%(") then constraint = "(" .. constraint .. ")" end
-    return (constraint == "" and "" or constraint .. "&") .. "[" .. table.concat(names, "|") .. "]"
+  if not fits then
+    slurm.log_user('%s', "warning: no site is large enough for this job, so it may span several, and its messages will be slow")
+    return
   end
-  for _, sum in pairs(have) do
-    if sum.nodes >= need.nodes and sum.cores >= need.cores and sum.gpus >= need.gpus then
-      job.features = within_site(own)
-      -- SLURM uses what the job prefers in place of its constraint.
-      if (job.prefer or ""):find("^[^%[*]+$") then job.prefer = within_site(job.prefer) end
-      return
-    end
-  end
-  slurm.log_user('%s', "warning: no site is large enough for this job, so it may span several, and its messages will be slow")
+  table.sort(sites)
+  job.features = within_one(sites, job.features or "")
+  -- SLURM uses what the job prefers in place of its constraint.
+  local has_plain_preference = (job.prefer or ""):find("^[^%[*]+$")
+  if has_plain_preference then job.prefer = within_one(sites, job.prefer) end
 end
 
 -- Each check returns nothing, or a message and perhaps an error number. Returns the answer for slurmctld if one of them refuses the job.

@@ -4,7 +4,7 @@ import { oneLine, serviceErrorFrom } from '../../../model/service-error.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { service } from '../names.ts';
-import { controllerNode, isServing } from '../plan/candidates.ts';
+import { controllerNode, isControllerReady } from '../plan/candidates.ts';
 import { acceptJob, handInJobs, takeoverAfter } from './former-state.ts';
 
 export function recoveryGroup({
@@ -17,11 +17,11 @@ export function recoveryGroup({
   let isDone = true;
   return {
     name: 'recovery',
-    isRestless: () => !isDone,
+    needsPassSoon: () => !isDone,
     async pass(host, view) {
       const controller = controllerNode(view);
       try {
-        if (controller && isServing(view))
+        if (controller && isControllerReady(view))
           isDone = await handInJobs(
             host,
             takenFile,

@@ -20,15 +20,20 @@ import { environmentFrom } from './state-files.ts';
 /** The ID, the UID and the comment of each job. */
 type Queue = readonly (readonly string[])[];
 
+type Submission =
+  /** `note` says how the new job differs from the original. */
+  | { readonly kind: 'offered'; readonly id: number; readonly note: string }
+  | { readonly kind: 'refused'; readonly why: string };
+
 /** Adds lost jobs to the cluster state, unless they are already listed there. Resolves with true when all of them are listed. */
 type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
 
 /**
  * Resubmits the lost jobs. Runs on the active controller in every pass until no jobs are left. Resolves with a message for the operator, or
- * an empty string if there is nothing to report.
+ * undefined if there is nothing to report.
  * @throws ServiceError when slurmctld rejects a job for a temporary reason; the next pass resumes with that job
  */
-export async function offerUnrecorded(host: Host, remember: Remember): Promise<string> {
+export async function offerUnrecorded(host: Host, remember: Remember): Promise<string | undefined> {
   const jobs: RecoveredJob[] = [];
   let areKnown = false;
   const queues = new Map<string, Promise<Queue>>();
@@ -57,9 +62,23 @@ export async function offerUnrecorded(host: Host, remember: Remember): Promise<s
 }
 
 /** The saved result of resubmitting a job in an earlier pass; undefined if the job has not been handled yet. */
-async function resultOf(host: Host, formerId: number): Promise<string | undefined> {
-  const offered = await textOf(host, unrecordedFile(formerId, 'offered'));
-  return offered ?? textOf(host, unrecordedFile(formerId, 'refused'));
+async function resultOf(host: Host, formerId: number): Promise<Submission | undefined> {
+  for (const kind of ['offered', 'refused'] as const) {
+    const saved = await textOf(host, unrecordedFile(formerId, kind));
+    if (saved === undefined) continue;
+    const [id, text = ''] = saved.split('\n');
+    return kind === 'offered' ? { kind, id: Number(id), note: text } : { kind, why: text };
+  }
+  return undefined;
+}
+
+/** The file has two lines: the new ID, which is 0 for a refusal, and the text. */
+async function saveResult(host: Host, formerId: number, result: Submission): Promise<void> {
+  const lines = result.kind === 'offered' ? [result.id, result.note] : [0, result.why];
+  await host.writeFile(unrecordedFile(formerId, result.kind), lines.join('\n'), {
+    mode: 0o600,
+    owner: 'slurm',
+  });
 }
 
 /** Resubmits a job, or determines why it cannot be resubmitted. Saves and returns the result. */
@@ -68,44 +87,45 @@ async function resubmit(
   formerId: number,
   newIds: NewIds,
   queueOf: (userId: string) => Promise<Queue>,
-): Promise<string> {
+): Promise<Submission> {
   const request = await requestAside(host, formerId);
   // After a crash, the job may already be in the queue even though its result was never saved.
   // Check the UID, because users can set any comment on their own jobs, and squeue lists all jobs if it does not know the user.
   const queue = request ? await queueOf(request.userId) : [];
   const [present] =
     queue.find(([, uid, comment = '']) => uid === request?.userId && formerIdIn(comment) === formerId) ?? [];
-  const result = present ?? (await offer(host, formerId, request, newIds));
-  const path = unrecordedFile(formerId, result.startsWith('0') ? 'refused' : 'offered');
-  await host.writeFile(path, result, { mode: 0o600, owner: 'slurm' });
+  const result: Submission =
+    present === undefined
+      ? await offer(host, formerId, request, newIds)
+      : { kind: 'offered', id: Number(present), note: '' };
+  await saveResult(host, formerId, result);
   return result;
 }
 
-async function recovered(host: Host, formerId: number, result: string): Promise<RecoveredJob> {
+async function recovered(host: Host, formerId: number, result: Submission): Promise<RecoveredJob> {
   const request = await requestAside(host, formerId);
-  const [id = '', note = ''] = result.split('\n');
+  const { id, note } = result.kind === 'offered' ? result : { id: 0, note: result.why };
   const reported = (text = '') => text.replace(/\p{Cc}/gu, ' ').slice(0, jobNameLengthMax);
-  return { formerId, id: Number(id), note, user: reported(request?.user), name: reported(request?.name) };
+  return { formerId, id, note, user: reported(request?.user), name: reported(request?.name) };
 }
 
-/**
- * Resubmits a job. Resolves with the new ID and a note on how the new job differs from the original. If the job cannot be resubmitted,
- * resolves with 0 and the reason.
- */
 async function offer(
   host: Host,
   formerId: number,
   request: JobRequest | undefined,
   newIds: NewIds,
-): Promise<string> {
+): Promise<Submission> {
   const script = await host.readFile(unrecordedFile(formerId, 'script'));
   const bytes = await host.readFile(unrecordedFile(formerId, 'environment'));
   const environment = bytes && environmentFrom(bytes);
-  const refused = (why: string) =>
-    `0\n${oneLine(`${why} (the script is ${unrecordedFile(formerId, 'script')})`)}`;
+  const refused = (why: string): Submission => ({
+    kind: 'refused',
+    why: oneLine(`${why} (the script is ${unrecordedFile(formerId, 'script')})`),
+  });
   // Do not trust a user name in the environment, because the user can change it. Only slurmctld knows who submitted the job.
   if (!request) return refused('the owner and options of the job are unknown');
-  if (!script || !environment) return "0\nthe job's script or environment was not copied in time";
+  if (!script || !environment)
+    return { kind: 'refused', why: "the job's script or environment was not copied in time" };
   const blocker = resubmitBlocker(request);
   if (blocker !== undefined) return refused(blocker);
   // A failed lookup throws, so the next pass tries again. A refusal would be final.
@@ -121,12 +141,12 @@ async function offer(
     const { options, leftOut } = sbatchOptions(request, formerId, newIds, keepsDependency);
     const mode = environment.get('SLURM_OPEN_MODE');
     const openMode = mode === undefined ? [] : [`--open-mode=${mode === 'a' ? 'append' : 'truncate'}`];
-    const { id, why } = await submit(host, request, [...options, ...openMode]);
-    return { result: `${id}\n${leftOut}`, why };
+    const result = await submit(host, request, [...options, ...openMode]);
+    return result.kind === 'offered' ? { ...result, note: leftOut } : result;
   };
-  let { result, why } = await submitWith(true);
-  if (/dependency/i.test(why)) ({ result, why } = await submitWith(false));
-  return why === '' ? result : refused(`SLURM rejected the job: ${why}`);
+  let result = await submitWith(true);
+  if (result.kind === 'refused' && /dependency/i.test(result.why)) result = await submitWith(false);
+  return result.kind === 'offered' ? result : refused(`SLURM rejected the job: ${result.why}`);
 }
 
 /** The files that sbatch reads. */
@@ -153,7 +173,7 @@ async function submit(
   host: Host,
   { userId, groupId, scriptArguments }: JobRequest,
   options: readonly string[],
-): Promise<{ readonly id: string; readonly why: string }> {
+): Promise<Submission> {
   const sbatch = await host.which('sbatch');
   if (sbatch === undefined) throw missingProgram('sbatch', 'slurm-client');
   // Do not pass the agent's environment to the job.
@@ -164,16 +184,16 @@ async function submit(
   const id = /^(\d+)(;|$)/m.exec(stdout)?.[1];
   if (id !== undefined) {
     failures.delete(userId);
-    return { id, why: '' };
+    return { kind: 'offered', id: Number(id), note: '' };
   }
   // Do not retry after an error about the job itself, because the error would occur again.
   if (exitCode > 0 && !temporary.test(stderr))
-    return { id: '0', why: oneLine(stderr.replaceAll(/^sbatch: (error: )?/gm, '')) };
+    return { kind: 'refused', why: oneLine(stderr.replaceAll(/^sbatch: (error: )?/gm, '')) };
   // The script itself can make sbatch hang, or print any message. Do not let it hold up the jobs of other users for ever.
   await squeue(host, '--user', userId);
   failures.set(userId, (failures.get(userId) ?? 0) + 1);
   if ((failures.get(userId) ?? 0) < offerAttemptsMax) throw errorFrom('resubmitting a job', stderr);
-  return { id: '0', why: oneLine(stderr) };
+  return { kind: 'refused', why: oneLine(stderr) };
 }
 
 /** UID → how often in a row sbatch has failed for that user although slurmctld was responding. */

@@ -34,7 +34,7 @@ export async function gpuUsage(host: Host, view: ClusterView) {
   return inventory.latest.map(card => {
     const why = whyWithheld(card, integratedGpus);
     const taken = card.outsider && `${card.outsider} uses it outside SLURM`;
-    const isBroken = why !== '' && why === card.problem && gpus !== 'none';
+    const isBroken = why !== undefined && why === card.problem && gpus !== 'none';
     return {
       device: card.bus || card.file,
       model: card.model || card.vendor,
@@ -48,7 +48,7 @@ export async function gpuUsage(host: Host, view: ClusterView) {
       jobs: held.filter(each => each.files.includes(card.file)).map(({ job }) => job),
       health: isBroken
         ? ('failing' as const)
-        : why !== '' || taken || gpus === 'none'
+        : why !== undefined || taken || gpus === 'none'
           ? ('unused' as const)
           : ('ok' as const),
       detail: why || taken || (gpus === 'pods' ? 'belongs to Kubernetes' : ''),

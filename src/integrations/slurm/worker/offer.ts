@@ -45,7 +45,8 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
     throw new Waiting('slurmd', 'waiting for Kubernetes to release the share of jobs');
   const { gpuShards: shards = 0, integratedGpus } = ruleFor(view, own);
   const cards = await gpusOf(host).cards(view.nowMs);
-  const working = share?.gpus === false ? [] : cards.filter(each => whyWithheld(each, integratedGpus) === '');
+  const working =
+    share?.gpus === false ? [] : cards.filter(each => whyWithheld(each, integratedGpus) === undefined);
   const free = working.filter(({ outsider }) => outsider === undefined);
   const present = await textOrEmpty(host, files.gresConf);
   const isOperators = present !== '' && !isOurs(present);

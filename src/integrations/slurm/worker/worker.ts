@@ -31,7 +31,7 @@ import { missingProgram } from '../errors.ts';
 import { hasKey, missingMungeStep, mungeAnswers, noKeyText, runsWithKey } from '../machine/munge.ts';
 import { controllerPort, files, folders, mungeKey } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
-import { controllerNode, isServing, ownNode, uidProblem } from '../plan/candidates.ts';
+import { controllerNode, isControllerReady, ownNode, uidProblem } from '../plan/candidates.ts';
 import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
 import { hasLostScope, resetFailedScope } from './job-cgroups.ts';
 import { type changeOf, nodeLine, type Offer, offerOf } from './offer.ts';
@@ -58,8 +58,8 @@ export async function missingWorkerStep(
   const own = ownNode(view);
   const controller = controllerNode(view);
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
-  const mismatch = own ? uidProblem(view, own) : '';
-  if (mismatch !== '')
+  const mismatch = own ? uidProblem(view, own) : undefined;
+  if (mismatch !== undefined)
     return failure(
       'slurmd',
       'the UIDs differ',
@@ -130,7 +130,7 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
   if (own && lacksPackages(view, own)) return waiting('slurmd', 'waiting for the packages to be installed');
   if (own && isMeasuring([own])) return waiting('slurmd', 'waiting until the site of this member is known');
   // Without a controller, slurmd would wait for at least 9 s and then exit.
-  if (!isServing(view)) return waiting('slurmd', `waiting for the controller on ${controller.name}`);
+  if (!isControllerReady(view)) return waiting('slurmd', `waiting for the controller on ${controller.name}`);
   if ((await textOrEmpty(host, files.slurmConf)) !== nodeConfText(view))
     return waiting('slurmd', `waiting for ${files.slurmConf} to be updated`);
   return undefined;

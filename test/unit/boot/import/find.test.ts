@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { devicesFrom } from '../../../../src/boot/disks/devices.ts';
 import { findPartition } from '../../../../src/boot/import/find.ts';
-import { MemoryHost } from '../../integrations/memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { raidServer, stickAndDisks } from '../install/machines.ts';
 
 /** Creates a fake machine. @param labels maps the paths of partitions to their labels */

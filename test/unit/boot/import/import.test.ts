@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { importSettings } from '../../../../src/boot/import/import.ts';
-import { MemoryHost } from '../../integrations/memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { publicKey } from './public-key.ts';
 
 const key = Buffer.alloc(32, 7).toString('base64');

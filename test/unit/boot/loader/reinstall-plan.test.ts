@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { devicesFrom } from '../../../../src/boot/disks/devices.ts';
 import { loaderName } from '../../../../src/boot/loader/grub.ts';
 import { type LoaderFacts, renewalFrom } from '../../../../src/boot/loader/reinstall-plan.ts';
-import { MemoryHost } from '../../integrations/memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { raidServer, stickAndDisks } from '../install/machines.ts';
 
 /** Returns the commands that would run, or the reason if there is nothing to do. */

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
-import { request } from '../requests.ts';
+import { request } from '../../reconcile/requests.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
 

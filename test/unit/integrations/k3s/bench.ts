@@ -8,11 +8,12 @@ import type { Capability, Facts } from '../../../../src/model/facts.ts';
 import type { OperationView } from '../../../../src/model/operations.ts';
 import type { ServiceReport } from '../../../../src/model/report.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../../src/model/view.ts';
-import { MemoryHost } from '../memory-host.ts';
-import { MemoryK3s, type MemoryMachine } from '../memory-k3s.ts';
-import { type InOnePass, inOnePass } from '../one-pass.ts';
-import { request } from '../requests.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
+import { stepDecisions } from '../../operations/instant-runner.ts';
+import { type InOnePass, inOnePass } from '../../reconcile/one-pass.ts';
+import { request } from '../../reconcile/requests.ts';
 import { after, applied, emptyLog } from './log-state.ts';
+import { MemoryK3s, type MemoryMachine } from './memory-k3s.ts';
 import { clientOn } from './memory-kube.ts';
 import { memberWith, viewWith } from './samples.ts';
 
@@ -192,7 +193,8 @@ export class K3sBench {
 
   #decisions(): readonly Decision[] {
     const leader = this.nodes.find(({ state }) => state !== 'dead') ?? assert.fail();
-    return leader.k3s.decide(this.view(leader));
+    const view = this.view(leader);
+    return [...leader.k3s.decide(view), ...stepDecisions(view)];
   }
 
   /**

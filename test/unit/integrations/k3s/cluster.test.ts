@@ -39,7 +39,7 @@ test('after the loss of the only server, a new cluster is created only when an o
   bench.remove(atlas);
   await bench.rounds(60);
   assert.deepEqual(bench.k3s.founders, ['atlas'], 'no new cluster without an operator');
-  assert.equal(borea.k3s.datastore?.forgetRefusal(bench.view(borea)), '');
+  assert.equal(borea.k3s.datastore?.forgetRefusal(bench.view(borea)), undefined);
   bench.forget();
   await bench.settle();
   assert.deepEqual(bench.k3s.founders, ['atlas', 'borea']);

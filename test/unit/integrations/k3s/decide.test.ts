@@ -9,8 +9,9 @@ import { hasNeverJoined, mayLose } from '../../../../src/integrations/k3s/leader
 import { holdersOf } from '../../../../src/integrations/k3s/view.ts';
 import type { RoleStatus, ServiceReport } from '../../../../src/model/report.ts';
 import type { Assignment } from '../../../../src/model/state/cluster-state.ts';
-import type { ViewNode } from '../../../../src/model/view.ts';
-import { operatorDrain } from '../views.ts';
+import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
+import { operatorDrain } from '../../model/views.ts';
+import { stepDecisions } from '../../operations/instant-runner.ts';
 import { after, applied, emptyLog, type LogState } from './log-state.ts';
 import { memberWith, viewWith } from './samples.ts';
 
@@ -81,11 +82,13 @@ function viewOf(
   return viewWith({ ...log, nodes, settings: { k3s: { version: 1, settings } } });
 }
 
+const decisionsIn = (view: ClusterView) => [...decideK3s(view), ...stepDecisions(view)];
+
 /** Applies the leader's decisions until there are none left. @throws Error if the leader never stops deciding */
 function decided(log: LogState, scene: Scene = {}): LogState {
   let now = log;
   for (let round = 0; round < 80; round++) {
-    const decisions = decideK3s(viewOf(now, scene));
+    const decisions = decisionsIn(viewOf(now, scene));
     if (decisions.length === 0) return now;
     now = decisions.reduce(applied, now);
     const working = [...having(now, 'server'), ...having(now, 'agent')];
@@ -308,7 +311,7 @@ function decidedWith(fitness: Readonly<Record<string, Fitness>>, settings: Scene
           : ready;
     const away = (now: LogState) =>
       now.assignments.flatMap(({ node, token }) => (dead.includes(node) ? [token] : []));
-    const decisions = decideK3s(
+    const decisions = decisionsIn(
       viewOf(log, { said, change, settings, words: now => [...allGone(now), ...away(now)] }),
     );
     if (decisions.length === 0) return log;
@@ -386,15 +389,15 @@ test('a server that has never joined has no vote to lose, and does not count for
 test('a member cannot be removed if it is creating the cluster, is the only server or a reachable server, or if etcd has no majority', () => {
   const founding = { names: pair, said: () => starting, ca: '' };
   const harm = (log: LogState, id: string, scene: Scene) => removalRefusal(viewOf(log, scene), id);
-  assert.match(harm(decided(emptyLog, founding), 'a', founding), /is creating the Kubernetes cluster/);
+  assert.match(harm(decided(emptyLog, founding), 'a', founding) ?? '', /is creating the Kubernetes cluster/);
   const two = decided(emptyLog, { names: pair });
-  assert.match(harm(two, 'a', { names: pair }), /only Kubernetes server/);
-  assert.equal(harm(two, 'b', { names: pair }), '');
+  assert.match(harm(two, 'a', { names: pair }) ?? '', /only Kubernetes server/);
+  assert.equal(harm(two, 'b', { names: pair }), undefined);
   const three = decided(emptyLog, { names: trio });
   const [b, c] = [{ state: 'dead' } as const, { state: 'dead' } as const];
-  assert.match(harm(three, 'b', { names: trio }), /remove that role first/);
-  assert.equal(harm(three, 'b', { names: trio, change: { b } }), '', 'the others have a majority');
-  assert.match(harm(three, 'b', { names: trio, change: { b, c } }), /lost quorum/);
+  assert.match(harm(three, 'b', { names: trio }) ?? '', /remove that role first/);
+  assert.equal(harm(three, 'b', { names: trio, change: { b } }), undefined, 'the others have a majority');
+  assert.match(harm(three, 'b', { names: trio, change: { b, c } }) ?? '', /lost quorum/);
 });
 
 test('role assignments of other services are kept', () => {

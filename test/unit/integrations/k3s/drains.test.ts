@@ -4,13 +4,12 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
 import { holdUpOf, overdue } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
-import { advanced } from '../../../../src/integrations/k3s/leader/progress.ts';
 import { reportShape } from '../../../../src/model/report.ts';
 import { fenceIn } from '../../../../src/reconcile/fencing.ts';
-import { clocksAt, operatorDrain } from '../views.ts';
+import { clocksAt, operatorDrain } from '../../model/views.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
-import { leaveWith, podWith as pod } from './samples.ts';
+import { podWith as pod } from './samples.ts';
 
 /** Creates a cluster in which two pods on `name` block a drain: a bare pod, and one that a PodDisruptionBudget protects. */
 async function blockedBench(name: string) {
@@ -148,7 +147,6 @@ test('the operation shows when k3s does not stop', async () => {
     name: 'stop',
     state: 'running',
     detail,
-    cause: 'k3s-does-not-stop',
   });
   assert.equal(borea.reports[0]?.reason, 'k3s-does-not-stop');
   borea.machine.habits.hangs = false;
@@ -182,19 +180,6 @@ test('at most three blocking pods are named, and the others are only counted', (
   assert.equal(holdUp(pod('log', { kind: 'bound' }), pod('over', { kind: 'ended' })), '');
   const text = holdUp(...many.map(({ name }) => pod(`${name}${'x'.repeat(250)}`)));
   assert.ok(text.length <= 300 && text.includes('kubectl delete pod'), text);
-});
-
-test('a new text is recorded only with a new cause', () => {
-  const steps = [
-    { name: 'stop', state: 'running' as const, detail: 'process 17 does not stop', cause: 'stuck' },
-    { name: 'forget', state: 'pending' as const, detail: '' },
-  ];
-  const news = (waitsFor?: string, cause?: string, isStopped = false) =>
-    advanced(leaveWith({ steps }), [isStopped, false], waitsFor, cause).length;
-  assert.equal(news('process 18 does not stop', 'stuck'), 0);
-  assert.equal(news(undefined), 0, 'without a known reason, the text stays the same');
-  assert.equal(news('the disk is full', 'full'), 1);
-  assert.equal(news('process 18 does not stop', 'stuck', true), 1);
 });
 
 test('a status request from before a drain does not make the coordinator remove a node that still has pods', async () => {

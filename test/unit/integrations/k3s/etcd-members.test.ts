@@ -10,7 +10,7 @@ import {
 } from '../../../../src/integrations/k3s/coordinator/etcd-members.ts';
 import { leaseLateMs, lostWaitMs } from '../../../../src/integrations/k3s/limits.ts';
 import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
-import { request } from '../requests.ts';
+import { request } from '../../reconcile/requests.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { kubeNodeWith, leaveWith, memberWith, viewWith } from './samples.ts';
 

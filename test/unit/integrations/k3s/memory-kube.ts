@@ -7,8 +7,8 @@ import type {
 } from '../../../../src/integrations/k3s/api/kube-client.ts';
 import { objectClient } from '../../../../src/integrations/k3s/api/objects.ts';
 import { ServiceError } from '../../../../src/model/service-error.ts';
-import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
 import { etcdErrors } from './memory-etcd.ts';
+import type { MemoryK3s, MemoryMachine } from './memory-k3s.ts';
 
 /** If the lease of a node is older than this, the node is not ready (node-monitor-grace-period). */
 const nodeGraceMs = 40_000;

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { parse } from 'yaml';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
-import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
+import type { MemoryK3s, MemoryMachine } from './memory-k3s.ts';
 import { logOf } from './memory-unit.ts';
 
 export interface Life {

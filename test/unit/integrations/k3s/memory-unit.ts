@@ -1,5 +1,5 @@
 // Fakes of `systemctl` and `journalctl` for a fake machine that runs k3s as a systemd unit.
-import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
+import type { MemoryK3s, MemoryMachine } from './memory-k3s.ts';
 
 const kindOf = (unit: string) => (unit.startsWith('k3s-agent') ? 'agent' : 'server');
 /** The file that stands for the journal of the unit's last run. */

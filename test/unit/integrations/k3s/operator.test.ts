@@ -9,8 +9,8 @@ import { folders } from '../../../../src/integrations/k3s/names.ts';
 import { certificateProblem } from '../../../../src/integrations/k3s/node/certificates.ts';
 import { operatorRequests } from '../../../../src/integrations/k3s/operator-requests.ts';
 import type { RequestName, RequestOf } from '../../../../src/model/requests.ts';
-import { MemoryHost } from '../memory-host.ts';
-import { request } from '../requests.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
+import { request } from '../../reconcile/requests.ts';
 import { memberWith, viewWith } from './samples.ts';
 
 const nowMs = Date.UTC(2026, 10, 27, 6);
@@ -104,9 +104,9 @@ test('expiring certificates are named, without certificate authorities and files
   const problem = (atMs: number) => certificateProblem(host, 'server', atMs);
   host.put(`${tls}/client-admin.crt`, authority);
   host.put(`${tls}/client-kubelet.crt`, '');
-  assert.equal(await problem(nowMs), '');
+  assert.equal(await problem(nowMs), undefined);
   assert.match(
-    await problem(nowMs + 1e11),
+    (await problem(nowMs + 1e11)) ?? '',
     /: run "systemctl restart k3s" to renew .*\(client-admin\.crt\)$/,
   );
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
-import { MemoryHost } from '../memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { K3sBench, markFile, readyBench } from './bench.ts';
 
 /** Creates a machine with a k3s that ClusterOS did not install. */
@@ -79,7 +79,7 @@ test('an agent starts even if its record of the k3s installation is damaged, and
   assert.match(borea.reports[0]?.detail ?? '', /is damaged/);
   assert.ok(borea.machine.life, 'k3s keeps running');
   assert.match(
-    await borea.k3s.withdraw(borea.machine.host),
+    (await borea.k3s.withdraw(borea.machine.host)) ?? '',
     /is damaged/,
     'k3s is not stopped, because ClusterOS may not have installed it',
   );
@@ -95,7 +95,7 @@ for (const name of ['atlas', 'doris'])
     const stored = [...host.files.keys()].filter(path => path.startsWith(`${folders.data}/`) && isKept(path));
     const stayed = await node.k3s.withdraw(host);
     bench.remove(node);
-    assert.match(stayed, /the k3s data is now in \/var\/lib\/rancher\/k3s\.before-\d+/);
+    assert.match(stayed ?? '', /the k3s data is now in \/var\/lib\/rancher\/k3s\.before-\d+/);
     assert.equal(host.runs('k3s-server') || host.runs('k3s-agent'), false);
     for (const path of [
       files.config,
@@ -113,7 +113,7 @@ for (const name of ['atlas', 'doris'])
         .length,
       stored.length,
     );
-    assert.equal(await node.k3s.withdraw(host), '', 'a second call has nothing to do');
+    assert.equal(await node.k3s.withdraw(host), undefined, 'a second call has nothing to do');
     await bench.settle();
     assert.equal(bench.having('server').length, 3);
     await bench.until(() => !bench.k3s.kube.nodes.has(name), 'Kubernetes to delete its node');
@@ -123,7 +123,7 @@ test('a machine that never had a role is not changed', async () => {
   const bench = new K3sBench();
   const atlas = await bench.add('atlas', foreignHost());
   const before = [...atlas.machine.host.files];
-  assert.equal(await atlas.k3s.withdraw(atlas.machine.host), '');
+  assert.equal(await atlas.k3s.withdraw(atlas.machine.host), undefined);
   assert.deepEqual([...atlas.machine.host.files], before);
 });
 

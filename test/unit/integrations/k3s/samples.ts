@@ -3,7 +3,7 @@
 import type { KubeNode, KubePod } from '../../../../src/integrations/k3s/api/kube-client.ts';
 import type { OperationView } from '../../../../src/model/operations.ts';
 import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
-import { clusterView, viewNode } from '../views.ts';
+import { clusterView, viewNode } from '../../model/views.ts';
 
 /** At cluster version 2, which Kubernetes needs. */
 export const viewWith = (change: Partial<ClusterView>): ClusterView =>

@@ -6,11 +6,11 @@ import { versionProblem } from '../../../../src/integrations/k3s/view.ts';
 
 test('a kubelet may be up to three minor versions older than the servers, but not newer', () => {
   const skew = (own: string, server: string) => skewOf(versionFrom(own), versionFrom(server));
-  assert.equal(skew('v1.34.9+k3s1', 'v1.34.1+k3s1'), '', 'patch versions may differ');
-  assert.equal(skew('v1.31.0+k3s1', 'v1.34.9+k3s1'), '');
-  assert.match(skew('v1.30.9+k3s1', 'v1.34.9+k3s1'), /more than three minor versions older/);
-  assert.match(skew('v1.35.0+k3s1', 'v1.34.9+k3s1'), /is newer than v1\.34\.9 on the servers/);
-  assert.equal(skew('something', 'v1.34.9+k3s1'), '', 'k3s itself has to check an unknown version');
+  assert.equal(skew('v1.34.9+k3s1', 'v1.34.1+k3s1'), undefined, 'patch versions may differ');
+  assert.equal(skew('v1.31.0+k3s1', 'v1.34.9+k3s1'), undefined);
+  assert.match(skew('v1.30.9+k3s1', 'v1.34.9+k3s1') ?? '', /more than three minor versions older/);
+  assert.match(skew('v1.35.0+k3s1', 'v1.34.9+k3s1') ?? '', /is newer than v1\.34\.9 on the servers/);
+  assert.equal(skew('something', 'v1.34.9+k3s1'), undefined, 'k3s itself has to check an unknown version');
 });
 
 test("k3s versions before the fix lose flannel's interface when tailscaled restarts", () => {
@@ -32,11 +32,11 @@ test('a member gets no role if its k3s is unsupported or older than the minimum 
       { settings: { k3s: { version: 7, settings: { minimumVersion } } } },
       { facts: { versions: { k3s: version } } },
     );
-  assert.match(problem('v1.34.8+k3s1', 'v1.34.9'), /older than v1\.34\.9, the minimum version/);
+  assert.match(problem('v1.34.8+k3s1', 'v1.34.9') ?? '', /older than v1\.34\.9, the minimum version/);
   assert.match(
-    problem('v1.33.9+k3s1'),
+    problem('v1.33.9+k3s1') ?? '',
     /not supported \(supported versions: v1\.34 to v1\.37\): install a newer k3s/,
   );
   for (const fine of ['v1.34.9+k3s1', 'v1.37.2+k3s1', 'something'])
-    assert.equal(problem(fine, 'v1.34.9'), '');
+    assert.equal(problem(fine, 'v1.34.9'), undefined);
 });

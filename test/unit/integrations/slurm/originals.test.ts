@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { confMark } from '../../../../src/host/file-text.ts';
 import { keepOriginals } from '../../../../src/integrations/slurm/config/originals.ts';
 import { files } from '../../../../src/integrations/slurm/names.ts';
-import { MemoryHost } from '../memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 
 test('the slurm.conf that another role has just written is not moved aside', async () => {
   const host = new MemoryHost();

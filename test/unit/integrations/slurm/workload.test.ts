@@ -7,7 +7,7 @@ import {
   cancelJob,
   jobsFrom,
 } from '../../../../src/integrations/slurm/controller/workload.ts';
-import { MemoryHost } from '../memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 
 const mark = 'unguessable';
 const job = (...fields: readonly (string | number)[]) => `${[mark, ...fields].join('\x1f')}\n`;

@@ -5,7 +5,7 @@ import { TailnetChecks } from '../../../../src/controllers/tailnet/tailnet.ts';
 import { tailscaleLocalApi } from '../../../../src/integrations/tailscale/local-api.ts';
 import type { ClusterView } from '../../../../src/model/view.ts';
 import { snapFindings, tailnetFindings } from '../../../../src/setup/tailnet.ts';
-import { MemoryHost } from '../memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { device, FakeTailscaled } from './fake-tailscaled.ts';
 
 const dayMs = 86_400_000;

@@ -19,7 +19,7 @@ import {
   relayProblem,
   tailnetWarnings,
 } from '../../../../src/integrations/tailscale/warnings.ts';
-import { MemoryHost } from '../memory-host.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { device, type FakeDevice } from './fake-tailscaled.ts';
 
 const ours = { Tags: ['tag:cluster'] };

@@ -1,0 +1,84 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Host } from '../../host/host.ts';
+import { isSolidState, mountDisk } from '../../integrations/drbd/disk.ts';
+import { imageGibMax, spareGib } from '../../integrations/drbd/image.ts';
+import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
+import { hasOwnExports } from '../../integrations/nfs/server.ts';
+import { isIpv4 } from '../../model/home.ts';
+import { placeOn } from '../../model/placement.ts';
+import type { RoleStatus } from '../../model/report.ts';
+import { messageOf, oneLine } from '../../model/service-error.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { Replica } from './replica.ts';
+
+/** Looking for the kernel modules starts a unit, so it is done only this often, or when the answer may have changed. */
+const surveyIntervalMs = 600_000;
+
+interface Survey {
+  readonly atMs: number;
+  /** What the answer depends on. */
+  readonly inputs: readonly unknown[];
+  readonly obstacle: string | undefined;
+  readonly isSolidState: boolean | undefined;
+}
+
+export class CopyOffer {
+  #survey: Survey | undefined;
+
+  /** Why this machine's software cannot keep a copy, as of the last offer. It continues "this machine". */
+  get softwareObstacle(): string | undefined {
+    return this.#survey?.obstacle;
+  }
+
+  /** What the leader must know in order to place a copy here, or to let it grow. */
+  async observe(host: Host, view: ClusterView, replicas: readonly Replica[]): Promise<RoleStatus> {
+    const { disk } = placeOn(view, view.self.id);
+    const sizeGib = (await replicas.at(-1)?.image.sizeGib()) ?? 0;
+    const ofDisk = await diskObstacle(host, disk);
+    const survey = await this.#recentSurvey(host, disk, view.nowMs);
+    const ofNetwork = isIpv4(view.self.ip) ? undefined : 'has no IPv4 address in the cluster';
+    const obstacle = survey.obstacle ?? ofNetwork ?? ofDisk;
+    if (obstacle) return { obstacle: oneLine(obstacle), sizeGib };
+    const onDisk = replicas.find(({ copy }) => copy.disk === disk);
+    const takenGib = (await onDisk?.image.sizeGib()) ?? 0;
+    const freeGib = twoDigitsOf(await spareGib(host, disk));
+    return {
+      disk,
+      sizeGib,
+      capacityGib: Math.min(imageGibMax, takenGib + freeGib),
+      isSolidState: survey.isSolidState,
+    };
+  }
+
+  async #recentSurvey(host: Host, disk: string, nowMs: number): Promise<Survey> {
+    const packagesVersion = await host.versionOf('/var/lib/dpkg/status');
+    const inputs = [disk, packagesVersion, await hasOwnExports(host)];
+    const last = this.#survey;
+    const isRecent = last !== undefined && nowMs - last.atMs < surveyIntervalMs;
+    if (isRecent && isDeepStrictEqual(last.inputs, inputs)) return last;
+    this.#survey = {
+      atMs: nowMs,
+      inputs,
+      obstacle: await softwareObstacle(host),
+      isSolidState: await isSolidState(host, disk),
+    };
+    return this.#survey;
+  }
+}
+
+/** Mounts the disk. Resolves with the reason why it cannot take a copy, if there is one. */
+async function diskObstacle(host: Host, disk: string): Promise<string | undefined> {
+  try {
+    await mountDisk(host, disk);
+  } catch (error) {
+    return messageOf(error);
+  }
+  const isSystemDisk = disk === '';
+  return isSystemDisk ? await systemDiskObstacle(host) : undefined;
+}
+
+/** Rounds down, so that the report rarely changes. */
+function twoDigitsOf(count: number): number {
+  const unit = 10 ** Math.max(0, String(count).length - 2);
+  return count - (count % unit);
+}

@@ -1,0 +1,92 @@
+// One of a member's two DRBD devices, with the copy that is attached to it. What it was last given is noted in /run, like the device itself.
+import { z } from 'zod';
+import { textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { Device, type Link } from '../../integrations/drbd/drbd.ts';
+import { Image } from '../../integrations/drbd/image.ts';
+import { loadModules } from '../../integrations/drbd/requirements.ts';
+import { muteServer, runFolder, stopServer, unmuteServer } from '../../integrations/nfs/server.ts';
+import type { Copy } from '../../model/state/storage.ts';
+
+const text = z.string();
+const note = z.object({
+  folder: text,
+  link: z.object({ ownIp: text, peerIp: text, pair: text }).optional(),
+  /** The last stamp that was committed since the copy was attached. */
+  stamp: z.number().optional(),
+  /** Set once the copy has been in sync since it was attached. */
+  wasInSync: z.boolean().optional(),
+  /** Set from the start of a comparison until the log has its end, or the connection is lost. */
+  isComparing: z.boolean().optional(),
+});
+export type Note = z.infer<typeof note>;
+
+export const resourcesOf = (host: Host) => [new Resource(host, 0), new Resource(host, 1)] as const;
+
+/** All changes throw a ServiceError if they fail. */
+export class Resource {
+  readonly #host: Host;
+  readonly #file: string;
+  readonly number: Copy['deviceIndex'];
+  readonly device: Device;
+
+  constructor(host: Host, number: Copy['deviceIndex']) {
+    this.#host = host;
+    this.#file = `${runFolder}/resource-${number}.json`;
+    this.number = number;
+    this.device = new Device(host, number);
+  }
+
+  /** Undefined if the resource is free. */
+  async note(): Promise<Note | undefined> {
+    const saved = await textOf(this.#host, this.#file);
+    return saved === undefined ? undefined : note.parse(JSON.parse(saved));
+  }
+
+  async attach(image: Image): Promise<void> {
+    await this.#save({ folder: image.folder });
+    await loadModules(this.#host);
+    await this.device.attach(...(await image.open()));
+  }
+
+  /** Does nothing if the resource is free. */
+  async remember(change: Partial<Note>): Promise<void> {
+    const saved = await this.note();
+    if (saved) await this.#save({ ...saved, ...change });
+  }
+
+  async connect(link: Link): Promise<void> {
+    await this.remember({ link, isComparing: false });
+    await this.device.connect(link);
+  }
+
+  async disconnect(): Promise<void> {
+    await this.device.disconnect((await this.note())?.link);
+  }
+
+  /** Stops serving the copy, and frees the resource. The files stay. */
+  async close(): Promise<void> {
+    const saved = await this.note();
+    const state = await this.device.state();
+    if (!saved) return;
+    // The writes that fail here were never confirmed. Their clients must repeat them at the next server.
+    if (state?.isPrimary) await muteServer(this.#host);
+    if (state?.isSuspended) {
+      await this.disconnect();
+      await this.device.abandon();
+    }
+    if (state?.isPrimary) {
+      await stopServer(this.#host);
+      await unmuteServer(this.#host);
+      await this.device.demote();
+    }
+    await this.disconnect();
+    if (state) await this.device.remove();
+    await new Image(this.#host, saved.folder).close();
+    await this.#host.removeFile(this.#file);
+  }
+
+  #save(saved: Note): Promise<void> {
+    return this.#host.writeFile(this.#file, JSON.stringify(saved), { mode: 0o600, isVolatile: true });
+  }
+}

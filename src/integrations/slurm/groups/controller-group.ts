@@ -1,0 +1,95 @@
+import type { Host } from '../../../host/host.ts';
+import type { ServiceReport } from '../../../model/report.ts';
+import { serviceErrorFrom } from '../../../model/service-error.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import type { RoleGroup } from '../../../reconcile/controller.ts';
+import { maintain } from '../../../reconcile/reconciler.ts';
+import type { MaintenanceStep } from '../../../reconcile/step.ts';
+import { hasLimits } from '../accounting/fair-share.ts';
+import { sendsRecords } from '../accounting/registration.ts';
+import { keepNodeConf } from '../config/node-conf.ts';
+import { settingsIn } from '../config/node-resources.ts';
+import { missingControllerStep } from '../controller/controller.ts';
+import { controllerMaintenance } from '../controller/maintenance.ts';
+import type { ConfRefusal } from '../controller/slurmctld.ts';
+import { standBy } from '../controller/standby.ts';
+import { munged, pidsOf, slurmctld } from '../daemons/daemons.ts';
+import { protectFolders } from '../daemons/folders.ts';
+import { folders, service } from '../names.ts';
+import { controllerAssignment, isControllerReady, ownNode } from '../plan/candidates.ts';
+import { type OnReport, type Parts, RoleReconciler, withKey } from './parts.ts';
+
+export class ControllerGroup implements RoleGroup {
+  readonly name = 'controller';
+  readonly #parts: Parts;
+  readonly #refusal: ConfRefusal = { text: '', why: '' };
+  readonly #role: RoleReconciler;
+  readonly #maintenance: readonly MaintenanceStep[];
+  #isController = false;
+  #awaitsAccounting = false;
+  /** False until this process has corrected the folders, which the packages give to the account slurm. */
+  #hasProtectedFolders = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#maintenance = controllerMaintenance(parts);
+    const memory = { refusal: this.#refusal, unconfirmed: { sinceMs: undefined } };
+    this.#role = new RoleReconciler(parts, (host, view, assignment) =>
+      missingControllerStep(host, view, assignment, { ...parts, ...memory }),
+    );
+  }
+
+  follows = ({ role }: ServiceReport) => this.#isController || role !== 'worker';
+  needsPassSoon = () => this.#awaitsAccounting;
+  watch = (host: Host) => pidsOf(host, [munged, slurmctld]);
+
+  async pass(host: Host, view: ClusterView, onReport: OnReport): Promise<readonly ServiceReport[]> {
+    this.#awaitsAccounting = false;
+    const assignment = controllerAssignment(view);
+    if (!assignment) return [];
+    const { token } = assignment;
+    this.#isController = assignment.node === view.self.id;
+    // Write slurm.conf before any step that might block, because SLURM's commands contact the first controller in the file.
+    try {
+      await this.#configure(host, view);
+    } catch (error) {
+      const { reason, message: detail } = serviceErrorFrom(error);
+      const role = this.#isController ? 'controller' : 'standby';
+      return [{ service, role, token, state: 'failing', step: 'slurmctld', reason, detail }];
+    }
+    if (!this.#isController) return standBy(host, this.#parts, view, assignment);
+    const report = await this.#role.pass(host, view, assignment, onReport);
+    if (report.state !== 'ready') return [report];
+    await this.#parts.copies.hold(token, folders.state);
+    this.#awaitsAccounting = settingsIn(view).accounting.enabled && !(await sendsRecords(host));
+    const ready = withKey(view, withSettings(view, this.#refusal, report));
+    const isHeld = () => view.roleLease.stands(token);
+    return [await maintain(this.#maintenance, host, view, withLimitsWarning(view, ready), isHeld)];
+  }
+
+  async #configure(host: Host, view: ClusterView): Promise<void> {
+    const { capabilities = [] } = ownNode(view) ?? {};
+    const hasSlurm = capabilities.includes('slurm-controller') || capabilities.includes('slurm-worker');
+    if (!hasSlurm) return;
+    await keepNodeConf(host, view, isControllerReady(view));
+    if (this.#hasProtectedFolders) return;
+    await protectFolders(host);
+    await this.#parts.lease.prepare(host);
+    this.#hasProtectedFolders = true;
+  }
+}
+
+function withLimitsWarning(view: ClusterView, report: ServiceReport): ServiceReport {
+  const ignoresLimits = !settingsIn(view).accounting.enabled && hasLimits(view);
+  if (!ignoresLimits || report.detail) return report;
+  const detail = 'the limits of users have no effect: see "Turn on accounting" in slurm.md';
+  return { ...report, reason: 'limits-off', detail };
+}
+
+/** Adds to the report either the settings version that slurmctld is using, or the reason why slurmctld rejected the latest settings. */
+function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
+  const version = view.settings[service]?.version ?? 0;
+  if (text === '') return { ...report, settingsVersion: version };
+  const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl config edit"`;
+  return { ...report, detail, status: { ...report.status, rejectedVersion: version } };
+}

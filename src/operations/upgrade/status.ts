@@ -1,0 +1,78 @@
+// Describes an upgrade for people. Pure.
+
+import type { Services } from '../../model/availability.ts';
+import { isHere } from '../../model/drains.ts';
+import type { ClusterView } from '../../model/view.ts';
+import { changesK3sMinor } from './plan.ts';
+import {
+  checkProblem,
+  type Member,
+  observeRollout,
+  type Rollout,
+  stopObstacle,
+  turnObstacle,
+  workOn,
+} from './turns.ts';
+
+/** How many remarks of finished members the summary has. */
+const remarksMax = 2;
+
+/** Describes the latest upgrade; undefined if there has been none. */
+export function upgradeStatus(view: ClusterView, services: Services) {
+  const { upgrade } = view;
+  if (!upgrade) return undefined;
+  const rollout = observeRollout(view, services, upgrade);
+  const failed = rollout.members.find(({ step }) => step === 'failed' || step === 'rollback');
+  const members = rollout.members.map(each => ({
+    member: each.node.name,
+    step: each.step,
+    detail: detailOf(rollout, each) ?? '',
+  }));
+  return {
+    state: upgrade.state,
+    summary: failed ? `stopped at ${failed.node.name}: ${failed.detail}` : progressText(rollout),
+    fix: fixOf(rollout, failed) ?? '',
+    members: members.sort((a, b) => a.member.localeCompare(b.member)),
+    saved: [...upgrade.saved],
+  };
+}
+
+function detailOf(rollout: Rollout, member: Member): string | undefined {
+  const { step, node, detail, says } = member;
+  if (step === 'done' || step === 'failed' || step === 'rollback') return detail;
+  if (!isHere(node)) return 'offline';
+  const givesTurns = ['running', 'done'].includes(rollout.upgrade.state);
+  if (step === 'queued' || step === 'busy') return givesTurns ? turnObstacle(rollout, member) : undefined;
+  if (step === 'drain' || step === 'evacuate')
+    return workOn(rollout, member) ?? stopObstacle(rollout, member);
+  return step === 'check' ? checkProblem(rollout, member) : says;
+}
+
+function progressText(rollout: Rollout): string {
+  const { upgrade, members, active } = rollout;
+  const done = members.filter(({ step }) => step === 'done');
+  const open = members.filter(({ step }) => step !== 'done');
+  const parts = [`${done.length} of ${members.length} members done`];
+  const shown = active ?? open.find(({ step }) => step !== 'queued') ?? open[0];
+  if (upgrade.state === 'running' && shown) {
+    const where = `${shown.node.name} is at the step ${shown.step}`;
+    const detail = detailOf(rollout, shown);
+    parts.push(detail ? `${where}: ${detail}` : where);
+  }
+  if (upgrade.state === 'done' && open.length > 0) {
+    const names = open.map(({ node }) => node.name).sort();
+    parts.push(`${names.join(', ')} will catch up when the members that are offline return`);
+  }
+  const remarks = done.filter(({ detail }) => detail).map(({ node, detail }) => `${node.name}: ${detail}`);
+  return [...parts, ...remarks.slice(0, remarksMax)].join('; ');
+}
+
+function fixOf({ upgrade }: Rollout, failed: Member | undefined): string | undefined {
+  if (failed?.step === 'rollback' && !isHere(failed.node))
+    return `${failed.node.name} rolls itself back within ten minutes. If it stays away, switch it off and on, or remove it.`;
+  if (upgrade.state === 'paused') return 'Run "clusterctl upgrade resume" or "clusterctl upgrade abort".';
+  if (upgrade.state !== 'failed') return undefined;
+  const fix = `Run "clusterctl logs ${failed?.node.name ?? 'MEMBER'} upgrade". Then run "clusterctl upgrade" for newer versions, "clusterctl upgrade resume" to try these again, or "clusterctl upgrade abort".`;
+  if (!upgrade.changes.some(changesK3sMinor)) return fix;
+  return `${fix} A Kubernetes server goes back to its old minor release only with the snapshot: see "Upgrade k3s" in kubernetes.md.`;
+}
