@@ -1,3 +1,5 @@
+// Tells the leader whether this member could take a copy of the shared folders, and how large that could be.
+
 import { isDeepStrictEqual } from 'node:util';
 import type { Host } from '../../host/host.ts';
 import { isSolidState, mountDisk } from '../../integrations/drbd/disk.ts';

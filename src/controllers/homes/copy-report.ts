@@ -1,3 +1,5 @@
+// Turns what a member has observed about its copies of the shared folders into its report. Pure.
+
 import { type DeviceState, isInSync } from '../../integrations/drbd/drbd.ts';
 import { isHere } from '../../model/drains.ts';
 import { copyRole, serverRole, service } from '../../model/home.ts';

@@ -1,3 +1,5 @@
+// The role `accounting`, which follows the controller: keeps slurmdbd and its database running there, and stops them elsewhere.
+
 import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';

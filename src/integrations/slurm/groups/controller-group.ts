@@ -1,3 +1,5 @@
+// The roles `controller` and `standby`. This group also writes slurm.conf, on every member that has SLURM.
+
 import type { Host } from '../../../host/host.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import { serviceErrorFrom } from '../../../model/service-error.ts';

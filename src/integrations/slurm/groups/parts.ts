@@ -1,3 +1,5 @@
+// What SLURM's role groups share.
+
 import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import type { ServiceReport } from '../../../model/report.ts';
