@@ -2,6 +2,7 @@
 .PHONY: serve demo demo-stop test test-unit test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
+.DEFAULT_GOAL := help
 SHELL := /bin/bash
 NODE := node_modules/.bin/node
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
@@ -37,7 +38,8 @@ test-e2e: node_modules/.installed
 	@$(NODE) test/run.ts --suite e2e --only "$$ONLY" --slice "$$SLICE"
 
 # Break machines, networks and disks under the real programs, and run the simulator with all seeds. Takes hours; ONLY=slurm,home runs
-# these folders of test/faults. SLICE=HEAD runs the ten minutes of them that CI runs for that commit. Needs root and Go.
+# these folders of test/faults. SLICE=HEAD runs the ten minutes of them that CI runs for that commit, first those of the areas that
+# were changed since BASE (origin/main). Needs root and Go.
 test-faults: node_modules/.installed
 	@$(NODE) test/run.ts --suite faults --only "$$ONLY" --slice "$$SLICE"
 

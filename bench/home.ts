@@ -5,7 +5,8 @@ import { cpSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../test/harness/cache-folder.ts';
 import { atHome } from '../test/harness/cluster/cluster.ts';
-import { copiesOn, formCluster, newStorageMachines } from '../test/harness/cluster/replicated.ts';
+import { copiesOn } from '../test/harness/cluster/replicated.ts';
+import { formCluster, startCluster, storageLab, storageMachines } from '../test/harness/cluster/start.ts';
 import { must } from '../test/harness/command.ts';
 import { asRoot } from '../test/harness/journey.ts';
 import { kernelPackages } from '../test/harness/kernel/build.ts';
@@ -55,10 +56,10 @@ const spread = (values: readonly number[]) =>
 installPackages('this benchmark', [...kernelPackages, 'python3-pip']);
 const wheel = numpyWheel();
 console.log('Starting three machines, which takes a few minutes.');
-const lab = await newStorageMachines({ hosts: 3 });
+const lab = await startCluster({ ...storageMachines, hosts: 3 });
 try {
   const [a, b, client] = lab.hosts as [Host, Host, Host];
-  await formCluster(lab.hosts);
+  await formCluster(lab.hosts, storageLab);
   assert.deepEqual(await copiesOn(a), [a.name, b.name]);
   // The agents take no part in reading and writing. They would move the copy off a machine that has an NFS server of its own.
   await Promise.all(lab.hosts.map(host => asRoot(host, 'systemctl stop node-agent')));

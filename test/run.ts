@@ -26,7 +26,8 @@ import {
   results,
   startFiles,
 } from './harness/runner.ts';
-import { fileOf, journeysReplacedBy, slicesOf, turnOf } from './harness/slices.ts';
+import { areasOf, fileOf, journeysReplacedBy, sliceOf } from './harness/slices.ts';
+import { changedPaths, commitOf } from './harness/submission.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -78,17 +79,19 @@ function parseCommandLine() {
   }
 }
 
+const listOf = (names: readonly string[]) => names.join(', ') || 'none';
+
 /** Prints and returns the part of a suite whose turn it is at a commit. */
-function sliceOf(suite: string | undefined, revision: string): Areas {
+function areasAt(suite: string | undefined, revision: string): Areas {
   if (suite !== 'faults' && suite !== 'e2e') refuse('--slice needs --suite faults or --suite e2e');
-  const { status, stdout } = spawnSync('git', ['rev-parse', '--verify', `${revision}^{commit}`], {
-    encoding: 'utf8',
-  });
-  if (status !== 0) refuse(`unknown commit "${revision}"`);
-  const slices = slicesOf(faultSeconds);
-  const turn = turnOf(stdout.trim(), slices.length);
-  const names = slices[turn] ?? [];
-  console.log(`commit ${stdout.slice(0, 8)} gets slice ${turn + 1} of ${slices.length}: ${names.join(', ')}`);
+  const commit = commitOf(root, revision) ?? refuse(`unknown commit "${revision}"`);
+  const changedAreas = areasOf(changedPaths(root, commit, process.env.BASE || undefined));
+  const slice = sliceOf(faultSeconds, changedAreas, commit);
+  const names = [...slice.changed, ...slice.drawn];
+  console.log(`commit ${commit.slice(0, 8)} has changed these areas: ${listOf([...changedAreas].sort())}
+their files that run: ${listOf(slice.changed)}
+other files that run: ${listOf(slice.drawn)}
+left out for time: ${listOf(slice.leftOut)}`);
   if (suite === 'faults') return Object.groupBy(names.map(fileOf), file => basename(dirname(file))) as Areas;
   const replaced = journeysReplacedBy(names, faultSeconds);
   if (replaced.length > 0) console.log(`that slice takes the time of these journeys: ${replaced.join(', ')}`);
@@ -102,7 +105,7 @@ if (values.help) {
 }
 const { suite, only, slice } = values;
 if (suite !== undefined && !Object.hasOwn(suites, suite)) refuse(`unknown suite "${suite}"`);
-const areas = slice ? sliceOf(suite, slice) : (suites[suite ?? ''] ?? {});
+const areas = slice ? areasAt(suite, slice) : (suites[suite ?? ''] ?? {});
 const asked = only ? only.split(',') : Object.keys(areas);
 const unknown = asked.find(name => !Object.hasOwn(areas, name));
 if (unknown !== undefined) refuse(`unknown area "${unknown}"`);
@@ -246,6 +249,11 @@ async function runAreas(): Promise<void> {
     });
   const lines = new Map(asked.map(area => [area, '']));
   for (const { names, filesAtOnce } of batches()) {
+    // On a cold machine, CI compiles k3s only once, last, and for as long as there is time.
+    if (names.includes('k3s') && Number.isFinite(compileUntilS) && !isBuilt()) {
+      lines.set('k3s', 'NOT RUN  k3s (it is not compiled yet)');
+      continue;
+    }
     for (const area of names) {
       const { failed } = results;
       await prepareArea(area);

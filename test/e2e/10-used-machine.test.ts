@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { attempt, untilOutput, untilStatus } from '../harness/cluster/observe.ts';
 import { leaveFuseMount } from '../harness/cluster/people.ts';
-import { initLine, newStorageMachines } from '../harness/cluster/replicated.ts';
+import { initLine, startCluster, storageMachines } from '../harness/cluster/start.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import { missingForKernel } from '../harness/kernel/build.ts';
 import type { Host } from '../harness/lab/host.ts';
@@ -28,7 +28,7 @@ const fillHome = (age: string) =>
   );
 
 step('a used machine joins, on which one UID has meant several people', async () => {
-  const lab = await newStorageMachines({ hosts: 2, ownKernels: { memoryMib: 1536 } });
+  const lab = await startCluster({ ...storageMachines, hosts: 2, ownKernels: { memoryMib: 1536 } });
   [first, used] = lab.hosts as [Host, Host];
   await asRoot(first, `useradd -m -u 1001 carol; ${fillHome('new')}`);
   await asRoot(

@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asUser, atHome, controllerOf } from '../harness/cluster/cluster.ts';
+import { fullLab, startCluster } from '../harness/cluster/start.ts';
 import { control, untilBooted } from '../harness/cluster/systemd-cluster.ts';
-import { asRoot, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
+import { asRoot, journey, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
 import type { Lab } from '../harness/lab/lab.ts';
 import { stateCopied } from '../harness/slurm/slurm-queue.ts';
@@ -62,7 +63,7 @@ async function boot(host: Host): Promise<void> {
 }
 
 step('three machines run jobs, and get through a network gap', async () => {
-  lab = await newFullLab(3);
+  lab = await startCluster(fullLab);
   controller = await controllerOf(lab);
   [leader, login] = lab.hosts.filter(each => each !== controller) as [Host, Host];
   await atHome(login, 'mkdir runs');

@@ -5,8 +5,9 @@ import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { covers, podIds } from '../../src/model/subordinate-ids.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
+import { bareLab, startCluster } from '../harness/cluster/start.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
-import { asRoot, joinCluster, journey, newLab, waitForHealthy } from '../harness/journey.ts';
+import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import { imageArchive } from '../harness/k3s/images.ts';
 import { missingRealK3s, publishK3s, publishRealK3s } from '../harness/k3s/package.ts';
 import { claim, creating, Login, pod, podWith } from '../harness/k3s/people.ts';
@@ -36,7 +37,7 @@ async function placePod(name: string): Promise<void> {
 }
 
 step('one command joins the present members to Kubernetes', async () => {
-  const lab = await newLab(4, undefined, { skips: 3 });
+  const lab = await startCluster({ ...bareLab, hosts: 4, ownKernels: { skips: 3 } });
   [a, d] = [lab.host('node-a'), lab.host('node-d')];
   site = new Site(a.ip);
   const members = lab.hosts.slice(0, 3);

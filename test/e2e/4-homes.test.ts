@@ -3,14 +3,8 @@ import assert from 'node:assert/strict';
 import { atHome, controllerOf } from '../harness/cluster/cluster.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { fillHome, homeListing } from '../harness/cluster/people.ts';
-import {
-  boot,
-  copiesOn,
-  initLine,
-  newDisk,
-  newStorageMachines,
-  SyncedWriter,
-} from '../harness/cluster/replicated.ts';
+import { boot, copiesOn, newDisk, SyncedWriter } from '../harness/cluster/replicated.ts';
+import { initLine, startCluster, storageMachines } from '../harness/cluster/start.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import { missingForKernel } from '../harness/kernel/build.ts';
@@ -40,7 +34,7 @@ async function race(kind: string, count: number, folder = '.'): Promise<void> {
 }
 
 step('the first machine stores and mounts the folders, without a spare disk', async () => {
-  lab = await newStorageMachines({ hosts: 3 });
+  lab = await startCluster({ ...storageMachines, hosts: 3 });
   [a, b, c] = lab.hosts as [Host, Host, Host];
   assert.match(
     await asRoot(a, `${initLine} 2>&1`),

@@ -5,12 +5,13 @@ import { globSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { version } from '../../src/api/version.ts';
-import { shell } from '../harness/cluster/cluster.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../harness/cluster/observe.ts';
+import { fullLab, startCluster } from '../harness/cluster/start.ts';
 import { checkLoad, restartHalted, startLoad } from '../harness/cluster/steady-load.ts';
 import { must } from '../harness/command.ts';
+import { exec } from '../harness/exec.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
-import { joinCluster, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
+import { joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
 import type { Lab } from '../harness/lab/lab.ts';
 import { nextClusterVersion, writeNextVersion } from '../harness/release/next-version.ts';
@@ -35,14 +36,14 @@ function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersi
 }
 
 step('a move to another Debian release is refused', async () => {
-  lab = await newFullLab(4);
+  lab = await startCluster({ ...fullLab, hosts: 4 });
   [rebooting, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
   await joinCluster(login, lab.host('node-a'));
   site = new Site(login.ip);
   site.publish('debian', [{ name: 'base-files', version: '14' }, { name: 'firmware' }, { name: 'library' }]);
   await site.serve(login);
   for (const host of lab.hosts) site.useAsMirror(host);
-  for (const host of rebooting) await shell(host, 'apt-get update; apt-get install --yes firmware');
+  for (const host of rebooting) await exec(host, 'apt-get update; apt-get install --yes firmware');
   await waitForHealthy(login);
   assert.match(
     (await attempt(login, 'clusterctl upgrade --yes')).text,
@@ -57,7 +58,7 @@ step('a broken version stops at the canary, which is rolled back', async t => {
   ]);
   const agents = () =>
     Promise.all(
-      rebooting.map(host => shell(host, 'systemctl show -P MainPID node-agent; cat /var/log/dpkg.log')),
+      rebooting.map(host => exec(host, 'systemctl show -P MainPID node-agent; cat /var/log/dpkg.log')),
     );
   const before = await agents();
   const { exitCode, text } = await attempt(lab.host('node-a'), 'clusterctl upgrade --yes');
@@ -69,12 +70,9 @@ step('a broken version stops at the canary, which is rolled back', async t => {
   );
   assert.deepEqual(await versionsOf(lab.hosts, 'clusteros'), Array(4).fill(version));
   assert.deepEqual(await agents(), before);
-  assert.match(await shell(login, 'dpkg-query --control-list clusteros'), /^postinst$/m);
+  assert.match(await exec(login, 'dpkg-query --control-list clusteros'), /^postinst$/m);
   assert.match(
-    await shell(
-      login,
-      'clusterctl run -- tar -tf /var/backups/clusteros/slurm-before-upgrade.tar.gz || true',
-    ),
+    await exec(login, 'clusterctl run -- tar -tf /var/backups/clusteros/slurm-before-upgrade.tar.gz || true'),
     /accounting.sql.gz/,
   );
 });
@@ -82,7 +80,7 @@ step('a broken version stops at the canary, which is rolled back', async t => {
 step('an upgrade with reboots loses no job and no write, although the leader is killed', async t => {
   publishVersion('9.0.0');
   site.publish('debian', [withPostinst('firmware', 'touch /run/reboot-required', '2')]);
-  await shell(login, 'clusterctl member drain node-c --reason fans');
+  await exec(login, 'clusterctl member drain node-c --reason fans');
   await startLoad(lab, login);
   const startMs = performance.now();
   const halts: string[] = [];
@@ -94,7 +92,7 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
       /node-./.exec(
         await untilOutput(login, 'clusterctl cluster leader -o json', new RegExp(`"name": "(?!${name})`)),
       ) ?? [];
-    await shell(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
+    await exec(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
   };
   let isOver = false;
   const firmware = restartHalted(lab, rebooting, onHalt, () => isOver);
@@ -112,14 +110,14 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
     new RegExp(`the upgrade has finished.*cluster version ${nextClusterVersion}`, 's'),
   );
   await untilStatus(login, /^members +drained +node-c is drained: fans$/m);
-  await shell(login, 'clusterctl member resume node-c');
+  await exec(login, 'clusterctl member resume node-c');
   t.diagnostic(await checkLoad(lab, login));
 });
 
 step('a security update is shown, and the schedule installs it under a running job', async () => {
   site.publish('security', [{ name: 'library', version: '2' }], 'trixie-security');
   site.publish('debian', [{ name: 'firmware', version: '3' }]);
-  await shell(
+  await exec(
     login,
     "apt-get install --yes library; sed -i 'p; s/debian trixie/security trixie-security/' /etc/apt/sources.list; apt-get update",
   );
@@ -129,14 +127,14 @@ step('a security update is shown, and the schedule installs it under a running j
     'clusterctl run -- curl -s localhost:7480/metrics',
     /node_security_updates\{node="node-d"\} 1/,
   );
-  await shell(login, 'sbatch --exclusive -w node-d -o /dev/null --wrap "sleep 3d"');
-  const now = (await shell(login, "date '+%a %H:%M'")).trim();
+  await exec(login, 'sbatch --exclusive -w node-d -o /dev/null --wrap "sleep 3d"');
+  const now = (await exec(login, "date '+%a %H:%M'")).trim();
   await guide.follow("clusterctl upgrade --schedule 'Sun 03:00'", shellOn(login, '/root'), {
     values: { 'Sun 03:00': now },
   });
   await untilOutput(login, 'clusterctl upgrade status', /Upgrade done: 1 of 1/);
   assert.deepEqual(await versionsOf([login], 'library'), ['2']);
   assert.deepEqual(await versionsOf(rebooting, 'firmware'), ['2', '2', '2']);
-  assert.equal(await shell(login, 'squeue -h -o %T'), 'RUNNING\n');
+  assert.equal(await exec(login, 'squeue -h -o %T'), 'RUNNING\n');
   guide.assertFinished();
 });

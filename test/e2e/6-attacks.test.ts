@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { done, until } from '../harness/cluster/agent-service.ts';
+import { until } from '../harness/cluster/agent-service.ts';
 import { controllerOf } from '../harness/cluster/cluster.ts';
 import {
   connectByLan,
@@ -14,9 +14,11 @@ import {
   sockets,
 } from '../harness/cluster/documented-ports.ts';
 import { untilOutput } from '../harness/cluster/observe.ts';
+import { fullLab, startCluster } from '../harness/cluster/start.ts';
 import { control } from '../harness/cluster/systemd-cluster.ts';
 import { configureLine } from '../harness/configure.ts';
-import { asRoot, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
+import { exec } from '../harness/exec.ts';
+import { asRoot, journey, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
 import type { Lab } from '../harness/lab/lab.ts';
 import { waitFor } from '../harness/wait-for.ts';
@@ -47,13 +49,13 @@ async function login(user: string, host: Host, script: string): Promise<string> 
   return `${stdout}${stderr}`;
 }
 
-const shell = (host: Host, script: string) => done(host, ['sh', '-ec', script], 120_000);
+const shell = (host: Host, script: string) => exec(host, ['sh', '-ec', script], { timeoutMs: 120_000 });
 const exists = async (host: Host, path: string) => (await host.run(['test', '-e', path])).exitCode === 0;
 
 step(
   'the package forms a cluster next to another firewall, and users can run jobs on all members',
   async () => {
-    lab = await newFullLab(4);
+    lab = await startCluster({ ...fullLab, hosts: 4 });
     [a, , , outsider] = lab.hosts as [Host, Host, Host, Host];
     members = lab.hosts.slice(0, 3);
     await shell(a, 'nft add table inet own; nft add chain inet own marker');
@@ -212,7 +214,7 @@ step('a user cannot become root through a container', async () => {
 srun --mem=10 -w node-a --container-image='./b;id>injected' --container-mounts='$(id>/injected)' true`,
   );
   assert.equal(output, 'eve\n');
-  await until(a, { what: 'the job to end' }, async () => (await done(a, ['squeue', '--noheader'])) === '');
+  await until(a, { what: 'the job to end' }, async () => (await exec(a, ['squeue', '--noheader'])) === '');
   assert.equal(await exists(a, '/injected'), false);
 });
 
@@ -225,7 +227,7 @@ cd /var/lib/slurm/slurmctld; mv unrecorded former; ln -s /etc/target unrecorded`
   await shell(host, 'pkill -x slurmctld');
   const isRefused = async () =>
     /unrecorded is a symbolic link/.test((await a.run(['clusterctl', 'service', 'show', 'slurm'])).stdout);
-  const stateOfTarget = () => done(host, ['stat', '--format=%U %a', '/etc/target']);
+  const stateOfTarget = () => exec(host, ['stat', '--format=%U %a', '/etc/target']);
   await until(
     host,
     { what: 'the agent to find the link' },
@@ -259,12 +261,12 @@ step('every listening socket is reachable exactly as docs/security.md says', asy
   const standIns = await target.spawn(sockets('listen', '745', '111', 'udp/111', '5355', 'udp/5355'));
   const job = login('ada', target, `srun --mem=10 --mpi=pmix -w ${target.name} sleep 100`);
   await until(target, { what: 'srun to listen' }, async () =>
-    /slurmstepd/.test(await done(target, ['ss', '-Hlntp'])),
+    /slurmstepd/.test(await exec(target, ['ss', '-Hlntp'])),
   );
   const documented = await documentedReachOf(target);
   const ports = Object.keys(documented);
   const found = await reachOf(target, { outsider, lanAddresses, member }, ports);
-  await done(target, ['scancel', '--user=ada']);
+  await exec(target, ['scancel', '--user=ada']);
   await job;
   standIns.kill('SIGKILL');
   assert.deepEqual(
@@ -307,7 +309,7 @@ step(
     await configure('');
     assert.equal(await fromLan(), '8080');
     own.kill('SIGKILL');
-    await done(target, ['pkill', '--uid', 'ada', 'python3']);
+    await exec(target, ['pkill', '--uid', 'ada', 'python3']);
   },
 );
 
@@ -320,7 +322,7 @@ step("a user's lost job does not run inside the agent's unit, and cannot keep th
     host,
     `sbatch --licenses="$(yes 'cannot stat file a: retrying' | head -2000 | xargs)" --wrap true`,
   );
-  const agent = () => done(host, ['systemctl', 'show', '--value', '--property=MainPID', 'node-agent']);
+  const agent = () => exec(host, ['systemctl', 'show', '--value', '--property=MainPID', 'node-agent']);
   const before = await agent();
   // slurmctld saves the first job at once, and the second one up to five seconds later.
   const submit =
@@ -413,7 +415,7 @@ step(
     for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
     await waitForHealthy(a);
     assert.equal(await shell(b, 'stat --format=%U ~admin ~admin/.profile'), 'admin\nadmin\n');
-    assert.equal(await done(a, ['stat', '--format=%a', '/cluster/home']), '755\n');
+    assert.equal(await exec(a, ['stat', '--format=%a', '/cluster/home']), '755\n');
     const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
     assert.match(refusal.stderr, /\/cluster\/home\/bea belongs to somebody else/);
     await shell(a, 'mv /cluster/home/bea /cluster/home/bea.old');
@@ -422,7 +424,7 @@ step(
   },
 );
 
-const tablesOn = (host: Host) => done(host, ['nft', 'list', 'tables']);
+const tablesOn = (host: Host) => exec(host, ['nft', 'list', 'tables']);
 
 step('a deleted table comes back, and status and doctor report it if that is impossible', async () => {
   await shell(a, 'nft delete table inet clusteros; mv /usr/sbin/nft /usr/sbin/nft.away');
@@ -465,11 +467,11 @@ step(
     await until(a, { what: 'only SSH to be open to the removed member' }, async () => {
       return (await openPorts(c, a.ip, ['22', '6818', '111'])).join() === '22';
     });
-    await done(b, ['dpkg', '--remove', 'clusteros'], 120_000);
+    await exec(b, ['dpkg', '--remove', 'clusteros'], { timeoutMs: 120_000 });
     for (const each of [b, c]) {
       assert.doesNotMatch(await tablesOn(each), /clusteros/);
       assert.equal(
-        await done(each, ['systemctl', 'show', '--property=SocketBindDeny', 'user.slice', 'ssh.service']),
+        await exec(each, ['systemctl', 'show', '--property=SocketBindDeny', 'user.slice', 'ssh.service']),
         '\n',
       );
       assert.equal(await shell(each, 'find /etc -name "clusteros-firewall*" -o -name firewall.nft'), '');

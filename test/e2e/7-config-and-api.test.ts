@@ -7,11 +7,12 @@ import { after } from 'node:test';
 import { promisify } from 'node:util';
 import type { Operation__Output } from '../../src/api/gen/clusteros/v1/Operation.ts';
 import type { MemberRow } from '../harness/agents/agent-host.ts';
-import { done, untilHealthy } from '../harness/cluster/agent-service.ts';
-import { missingForSoak, shell } from '../harness/cluster/cluster.ts';
+import { untilHealthy } from '../harness/cluster/agent-service.ts';
+import { missingForSoak } from '../harness/cluster/cluster.ts';
 import { installPackage } from '../harness/cluster/installed-package.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { control, untilBooted } from '../harness/cluster/systemd-cluster.ts';
+import { exec } from '../harness/exec.ts';
 import { debianTree } from '../harness/lab/debian-tree.ts';
 import type { Host } from '../harness/lab/host.ts';
 import { Lab } from '../harness/lab/lab.ts';
@@ -32,7 +33,7 @@ const json = async <T>(host: Host, ...args: string[]) =>
 async function form(members: readonly Host[]): Promise<void> {
   await installPackage(members);
   for (const host of members)
-    await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
+    await exec(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
   for (const host of members) await untilHealthy(host);
 }
 
@@ -71,8 +72,8 @@ test('the document of one cluster gives the same document in a new one', async (
   e.writeFile('/root/cluster.yaml', document);
   await control(e, 'config', 'apply', '-f', '/root/cluster.yaml', '--yes');
   assert.equal(await control(f, 'config', 'show'), document);
-  assert.equal(await shell(f, 'id ada; id bob'), await shell(b, 'id ada; id bob'));
-  assert.match(await shell(f, 'sinfo -h -p short -o %l'), /^1:00:00$/m);
+  assert.equal(await exec(f, 'id ada; id bob'), await exec(b, 'id ada; id bob'));
+  assert.match(await exec(f, 'sinfo -h -p short -o %l'), /^1:00:00$/m);
   assert.deepEqual((await json<MemberRow[]>(a, 'members', 'node-b'))[0]?.tags, { site: 'north' });
   const again = await attempt(e, 'clusterctl config apply -f /root/cluster.yaml');
   assert.deepEqual(
@@ -99,10 +100,10 @@ test('after a restore, a new user does not get the UID of a user who came after 
   const [a] = first;
   await control(a, 'backup', 'export', '/root/state.json');
   await control(a, 'user', 'add', 'gil');
-  const uid = await shell(a, 'id -u gil');
+  const uid = await exec(a, 'id -u gil');
   await control(a, 'backup', 'restore', '--file', '/root/state.json', '--yes');
   await control(a, 'user', 'add', 'eve');
-  assert.equal(Number(await shell(a, 'id -u eve')), Number(uid) + 1);
+  assert.equal(Number(await exec(a, 'id -u eve')), Number(uid) + 1);
   assert.notEqual((await attempt(a, 'id gil')).exitCode, 0);
 });
 
@@ -120,14 +121,14 @@ test('a Python script with stubs from proto/ alone lists the members, adds a use
   assert.ok(readdirSync(join(cwd, 'clusteros/v1')).includes('user_pb2.py'));
   assert.match(stdout, /^node-e MEMBER_STATE_ALIVE\nnode-f MEMBER_STATE_DEAD\nuser hal is new/);
   assert.match(stdout, /OPERATION_KIND_REMOVE OUTCOME_DONE wait voters remove cluster-key service-keys\n$/);
-  await done(e, ['id', 'hal']);
+  await exec(e, ['id', 'hal']);
   await e.kill();
 });
 
 test('the removal of a lost machine replaces the keys, although the client and then the leader are killed', async () => {
   const [a, b, c, d] = first;
   const keysOf = async (host: Host) =>
-    (await shell(host, `sha256sum ${host.paths.clusterKey} /etc/munge/munge.key`)).trim().split('\n');
+    (await exec(host, `sha256sum ${host.paths.clusterKey} /etc/munge/munge.key`)).trim().split('\n');
   const oldKeys = await keysOf(d);
   await lose(d, a);
   await untilOutput(a, 'clusterctl status', /^voters +ok +3 of 3/m);
@@ -137,11 +138,11 @@ test('the removal of a lost machine replaces the keys, although the client and t
     (await json<Operation__Output[]>(asked, 'operations')).find(({ kind }) => kind === 'remove');
   // The new key waits for a member that hangs, so the leader cannot finish before it is killed.
   const signal = (name: string) =>
-    shell(slow, `kill -${name} $(systemctl show --value -p MainPID node-agent)`);
+    exec(slow, `kill -${name} $(systemctl show --value -p MainPID node-agent)`);
   await signal('STOP');
-  await shell(asked, `systemd-run --unit=client clusterctl member remove ${d.name} --yes`);
+  await exec(asked, `systemd-run --unit=client clusterctl member remove ${d.name} --yes`);
   await waitFor(async () => (await removal()) !== undefined, { what: 'the removal to start' });
-  await shell(asked, 'systemctl kill --signal=KILL client');
+  await exec(asked, 'systemctl kill --signal=KILL client');
   await leader.kill();
   await signal('CONT');
   assert.deepEqual(await keysOf(asked), oldKeys, 'the leader was killed too late');
@@ -161,7 +162,7 @@ test('the removal of a lost machine replaces the keys, although the client and t
   );
   for (const host of [leader, slow]) assert.deepEqual(await keysOf(host), newKeys);
   assert.equal(
-    await shell(asked, 'cd /tmp; srun --mem=10 -N3 hostname | sort | xargs'),
+    await exec(asked, 'cd /tmp; srun --mem=10 -N3 hostname | sort | xargs'),
     'node-a node-b node-c\n',
   );
 });

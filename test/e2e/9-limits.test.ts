@@ -1,9 +1,10 @@
 // Ordinary users run into the limits of their jobs and logins, on a machine with its own kernel, two cores, two GPUs and swap space.
 import assert from 'node:assert/strict';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
+import { newMachines, startCluster } from '../harness/cluster/start.ts';
 import { cards } from '../harness/gpu/recorded.ts';
 import { giveCards } from '../harness/gpu/stand-ins.ts';
-import { asRoot, journey, newMachines, waitForHealthy } from '../harness/journey.ts';
+import { asRoot, journey, waitForHealthy } from '../harness/journey.ts';
 import { missingForKernel } from '../harness/kernel/build.ts';
 import type { Host } from '../harness/lab/host.ts';
 
@@ -50,7 +51,9 @@ async function assertUndisturbed(): Promise<void> {
 }
 
 step('a new cluster confines its jobs with control groups', async () => {
-  host = (await newMachines({ hosts: 1, ownKernels: { cpus: 2, memoryMib: 4096 } })).host('node-a');
+  host = (await startCluster({ ...newMachines, hosts: 1, ownKernels: { cpus: 2, memoryMib: 4096 } })).host(
+    'node-a',
+  );
   await giveCards(host, [cards.t4, cards.t4]);
   await root(`fallocate -l 2G /swapfile; chmod 600 /swapfile; mkswap /swapfile; swapon /swapfile
 clusterctl init --no-tailscale --no-shared-homes --no-accounting --no-mpi

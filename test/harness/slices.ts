@@ -1,40 +1,101 @@
-// Divides test/faults and the simulator with all its seeds into slices of about ten minutes, of which each CI run takes one.
+// Chooses the ten minutes of test/faults, and of the simulator with all its seeds, that one CI run takes.
 import { createHash } from 'node:crypto';
 
 const sliceSeconds = 600;
 
-/**
- * Packs the files into as few slices as first-fit decreasing finds. A file that takes longer than a slice is one by itself.
- * @param seconds how long each file has taken on two cores. With null, for a file that passes but was not timed, it is a slice by itself
- */
-export function slicesOf(seconds: Readonly<Record<string, number | null>>): readonly (readonly string[])[] {
-  const files = Object.entries(seconds).map(([file, takes]) => [file, takes ?? sliceSeconds] as const);
-  const slices: { readonly files: string[]; seconds: number }[] = [];
-  for (const [file, takes] of files.sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))) {
-    const slice = slices.find(each => each.seconds + takes <= sliceSeconds);
-    slice?.files.push(file);
-    if (slice) slice.seconds += takes;
-    else slices.push({ files: [file], seconds: takes });
-  }
-  return slices.map(each => each.files.sort());
+/** How long each file has taken on two cores, by its name in test/faults/seconds.json. */
+export type Durations = Readonly<Record<string, number>>;
+
+/** The areas of test/faults that try each part of the repository. */
+const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^src\/(election|membership|model\/state)\//, ['consensus', 'simulation']],
+  [/^src\/agent\/(effects|runtime|storage|peers)\//, ['consensus', 'simulation']],
+  [
+    /^(src\/agent\/(identity|peers|admin|request)|src\/integrations\/(nftables|ufw)|src\/controllers\/firewall)\//,
+    ['security'],
+  ],
+  [/^(src\/(operations|reconcile)|src\/agent\/(leader|loops))\//, ['operations', 'simulation']],
+  [
+    /^(proto|src\/(api|cli|page)|src\/agent\/(handlers|health|http)|src\/controllers\/(console|members|notifications))\//,
+    ['operations'],
+  ],
+  [
+    /^(src\/integrations\/slurm|src\/agent\/replication|deploy\/slurm|src\/controllers\/sites)\/|^src\/model\/(slurm|sites)\.ts/,
+    ['slurm'],
+  ],
+  [/^(src\/integrations\/k3s|src\/controllers\/namespaces)\/|^src\/model\/k3s\.ts/, ['k3s']],
+  [
+    /^src\/(tasks|integrations\/(drbd|nfs)|controllers\/(homes|backups))\/|^src\/model\/(home|placement|backup)\.ts/,
+    ['home'],
+  ],
+  [/^src\/(jobs|controllers\/(users|logins|shares))\/|^src\/model\/users\.ts/, ['people']],
+  [/^src\/(controllers\/health|operations\/reboot|host)\//, ['health']],
+  [/^src\/integrations\/gpu\//, ['gpu']],
+  [/^(src\/(operations\/upgrade|integrations\/apt|controllers\/packages)|deploy\/release)\//, ['fleet']],
+  [/^src\/(integrations\/tailscale|agent\/(tailnet|doctor)|controllers\/(tailnet|access))\//, ['tailnet']],
+  [/^(src\/boot|deploy\/(image|systemd))\//, ['boot']],
+  [/^(src\/setup|deploy\/package)\//, ['package']],
+  [/^test\/simulation\//, ['simulation']],
+  [/^test\/harness\//, ['harness']],
+];
+
+/** Returns the areas that a change of these files touches. A test file belongs to its own area. */
+export function areasOf(paths: readonly string[]): ReadonlySet<string> {
+  const ofPath = (path: string) => {
+    const [, own] = /^test\/faults\/([^/]+)\//.exec(path) ?? [];
+    return own ?? areasByPath.flatMap(([pattern, areas]) => (pattern.test(path) ? areas : []));
+  };
+  return new Set(paths.filter(path => !path.endsWith('.md')).flatMap(ofPath));
+}
+
+export interface Slice {
+  /** The files of the changed areas that run, shortest first. */
+  readonly changed: readonly string[];
+  /** The other files that run. */
+  readonly drawn: readonly string[];
+  /** The files of the changed areas for which there is no time. */
+  readonly leftOut: readonly string[];
 }
 
 /**
- * Returns the journeys that CI leaves out to have the time for this slice. A file on machines with their own kernels cannot be divided, and
- * can take 45 minutes. It then stands in for the journeys on such machines.
+ * Takes the files of the changed areas, shortest first, and fills the time that is left in an order that the commit's ID gives. Only the
+ * first file of a slice may be longer than ten minutes, and only if nothing that was changed has a short one.
  */
-export function journeysReplacedBy(
-  slice: readonly string[],
-  seconds: Readonly<Record<string, number | null>>,
-): readonly string[] {
-  return slice.some(file => (seconds[file] ?? 0) > 1.5 * sliceSeconds)
-    ? ['homes', 'kubernetes', 'limits']
-    : [];
+export function sliceOf(seconds: Durations, areas: ReadonlySet<string>, commit: string): Slice {
+  const takes = (name: string) => seconds[name] ?? 0;
+  const names = Object.keys(seconds);
+  const touched = names
+    .filter(name => areas.has(name.split('/')[0] ?? ''))
+    .sort((a, b) => takes(a) - takes(b) || a.localeCompare(b));
+  let leftS = sliceSeconds;
+  const take = (name: string) => {
+    if (takes(name) > leftS) return false;
+    leftS -= takes(name);
+    return true;
+  };
+  const changed = touched.filter(take);
+  const lotOf = (name: string) => createHash('sha256').update(`${commit} ${name}`).digest('hex');
+  const others = names
+    .filter(name => !changed.includes(name))
+    .sort((a, b) => lotOf(a).localeCompare(lotOf(b)));
+  const [first] = others;
+  const isLongTurn = changed.length === 0 && first !== undefined && takes(first) > sliceSeconds;
+  const drawn = isLongTurn ? [first] : others.filter(take);
+  return {
+    changed,
+    drawn,
+    leftOut: touched.filter(name => !changed.includes(name) && !drawn.includes(name)),
+  };
 }
 
-/** Returns the index of the slice that a commit gets, given its full ID. */
-export const turnOf = (commit: string, count: number): number =>
-  createHash('sha256').update(commit).digest().readUInt32BE() % count;
+/**
+ * Returns the journeys that CI leaves out to have the time for these files. A file on machines with their own kernels cannot be divided,
+ * and can take 45 minutes. It then stands in for the journeys on such machines.
+ */
+export function journeysReplacedBy(names: readonly string[], seconds: Durations): readonly string[] {
+  const hasLongFile = names.some(name => (seconds[name] ?? 0) > 1.5 * sliceSeconds);
+  return hasLongFile ? ['homes', 'kubernetes', 'limits'] : [];
+}
 
 /** Returns the path of the file that test/faults/seconds.json calls `name`. */
 export const fileOf = (name: string): string =>

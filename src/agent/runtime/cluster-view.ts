@@ -48,6 +48,8 @@ export function clusterViewFrom(
   const { options, membership, consensus } = context;
   const { state, configuration } = consensus;
   const self = membership.self();
+  // Only the leader asks for the age of a step, but any member may lead next. So each notes the time as soon as it learns of the step.
+  for (const { atMs } of Object.values(state.upgrade?.members ?? {})) clocks.clockJumpMs(atMs);
   const nodes = Object.values(state.nodes).map(({ id, name, admittedAt }): ViewNode => {
     const record = membership.record(id);
     const drain = state.drains[id];

@@ -1,6 +1,6 @@
 // The member's part of `clusterctl member reboot`: reboots when the leader says so, and reports when that has happened.
 
-import { textOf, textOrEmpty } from '../../host/file-text.ts';
+import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
@@ -8,7 +8,6 @@ import { type Reboot, rebootsIn, stepOf } from '../../model/operations.ts';
 import { homeDisruptions, isServed, isStandbyExcused } from '../../model/placement.ts';
 import type { Condition, ServiceReport } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
-import { ageMsOf } from '../../model/time.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -35,7 +34,7 @@ export const rebootController = ({ dataDir, isOnLoopback }: Pick<Context, 'dataD
   ({ name: 'reboot', roleGroups: [rebootGroup(dataDir, isOnLoopback)] }) satisfies Controller;
 
 function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
-  /** Contains the cluster and the ID of the last reboot that this member began, and the wall-clock time at which it did. */
+  /** Contains the cluster and the ID of the last reboot that this member began. */
   const begunFile = `${dataDir}/reboot`;
   let hasTurn = false;
   /** The reboot that this process has asked systemd for. */
@@ -49,12 +48,12 @@ function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
     requested = name;
   }
 
-  async function follow(host: Host, name: string, ageMs: number): Promise<Partial<ServiceReport>> {
+  async function follow(host: Host, name: string, waitedMs: number): Promise<Partial<ServiceReport>> {
     const isPending = (await textOf(host, pendingFile)) === name;
     // An agent that crashed before it could ask for the reboot asks now.
     if (isPending && requested !== name) await requestReboot(host, name);
     const conditions: Condition[] = isPending ? [] : ['rebooted'];
-    if (ageMs >= rebootTimeoutMs) conditions.push('overdue');
+    if (waitedMs >= rebootTimeoutMs) conditions.push('overdue');
     return { conditions };
   }
 
@@ -65,14 +64,15 @@ function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
     operation: Reboot,
   ): Promise<Partial<ServiceReport> | undefined> {
     const name = `${view.clusterId}/${operation.id}`;
-    const [begun, atMs] = (await textOrEmpty(host, begunFile)).split(' ');
-    if (begun === name) return await follow(host, name, ageMsOf(view, Number(atMs)));
+    if (due?.name !== name) due = { name, sinceMs: view.nowMs };
+    const waitedMs = view.nowMs - due.sinceMs;
+    const hasBegun = (await textOf(host, begunFile)) === name;
+    if (hasBegun) return await follow(host, name, waitedMs);
     const own = view.nodes.find(each => each.id === view.self.id);
     // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
     const isConfirmed = view.isCurrent || own?.standing === 'observer';
     if (!own || !isConfirmed || operation.stop) return undefined;
-    if (due?.name !== name) due = { name, sinceMs: view.nowMs };
-    const waitsForStorage = view.nowMs - due.sinceMs < storageWaitMs;
+    const waitsForStorage = waitedMs < storageWaitMs;
     // This agent may have been cut off since the leader decided.
     const obstacle =
       obstacleTo(view, quorums, operation, own) ?? (waitsForStorage ? storageObstacle(view) : undefined);
@@ -83,7 +83,7 @@ function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
       throw new ServiceError('cannot-reboot', detail, { isPermanent: true });
     }
     await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
-    await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });
+    await host.writeFile(begunFile, name, { mode: 0o600 });
     await requestReboot(host, name);
     return {};
   }

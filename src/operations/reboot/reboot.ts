@@ -9,14 +9,7 @@ import { type Reboot, rebootSteps, rebootsIn, type SpecOf, stepOf } from '../../
 import { hasCondition, type ServiceReport } from '../../model/report.ts';
 import { oneLine } from '../../model/service-error.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
-import {
-  dayMs,
-  hourMs,
-  jobsLimitMs,
-  type OperationContext,
-  type Sequence,
-  StepFailure,
-} from '../operation.ts';
+import { hourMs, jobsLimitMs, type OperationContext, type Sequence, StepFailure } from '../operation.ts';
 
 const owner = 'reboot';
 
@@ -53,7 +46,7 @@ export const reboot: Sequence<'reboot'> = {
     { name: 'wait', limitMs: 2 * jobsLimitMs, run: observing(waitForTurn) },
     { name: 'drain', limitMs: jobsLimitMs, run: observing(waitUntilDrained) },
     { name: 'reboot', limitMs: jobsLimitMs, run: observing(waitUntilRebooted) },
-    { name: 'check', limitMs: dayMs, run: observing(waitUntilHealthy) },
+    { name: 'check', limitMs: hourMs, run: observing(waitUntilHealthy) },
   ],
   async undo({ view, commit }, operation) {
     const hasBegun = ['reboot', 'check'].includes(stepOf(operation));

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { after } from 'node:test';
 import { indexRepository } from '../../../deploy/release/repository.ts';
 import { createKey, Signer } from '../../../deploy/release/signer.ts';
-import { shell } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { assertJobOnAll, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
@@ -25,7 +25,7 @@ after(async () => {
 });
 
 const filesOf = (host: Host) =>
-  shell(
+  exec(
     host,
     "find /etc /usr /root /var/lib/{apt,dpkg} /var/cache ! -type d -printf '%p %s %T@\\n' | sort | md5sum",
   );
@@ -61,7 +61,7 @@ test('a download that is cut off executes nothing', async () => {
   const script = readFileSync(join(world.site.folder, 'release/install.sh'));
   world.a.writeFile('/tmp/install.sh', script);
   const sizes = `$(seq 1 41 ${script.length - 2}) $(seq ${script.length - 40} ${script.length - 2})`;
-  const trace = await shell(
+  const trace = await exec(
     world.a,
     `for size in ${sizes}; do head -c $size /tmp/install.sh | sh -xs init 2>&1 || true; done`,
   );
@@ -110,7 +110,7 @@ test('one line creates a cluster, and the line that it prints adds a machine', a
 test('running a line again changes nothing', async () => {
   const { a, b, site } = world;
   const stateOf = async (host: Host) =>
-    `${await shell(host, 'pidof node-agent; cat /etc/clusteros/{node.yaml,cluster.key} /var/log/dpkg.log | md5sum')}`;
+    `${await exec(host, 'pidof node-agent; cat /etc/clusteros/{node.yaml,cluster.key} /var/log/dpkg.log | md5sum')}`;
   const before = await Promise.all([a, b].map(stateOf));
   const values = { RELEASE_URL: `${site.url}/release` };
   assert.match(await guide.follow('Without Tailscale', shellOn(a, '/root'), { values }), /already a member/);
@@ -133,13 +133,13 @@ test('a spent, expired or incomplete ticket gets a clear error', async () => {
 test('all failed checks are reported at once, and leave the machine as it was', async () => {
   const { a, site, server } = world;
   await succeeds(a, 'clusterctl user add ada');
-  await shell(
+  await exec(
     server,
     'echo ada:x:900:100::/:/bin/sh >>/etc/passwd; echo ClusterName=own >/etc/slurm/slurm.conf',
   );
   must('ip', ['-n', server.port.namespace, 'address', 'add', '10.42.7.1/24', 'dev', 'eth0']);
   site.publish('old', [{ name: 'slurmd', version: '22.05.8-4' }]);
-  await shell(
+  await exec(
     server,
     `curl -so /tmp/old.deb ${site.url}/old/pool/slurmd_22.05.8-4_all.deb; dpkg -i /tmp/old.deb`,
   );

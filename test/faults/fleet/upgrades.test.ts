@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { shell } from '../../harness/cluster/cluster.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { restartHalted } from '../../harness/cluster/steady-load.ts';
 import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import { asRoot, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -29,7 +29,7 @@ after(async () => {
 });
 
 const install = (hosts: readonly Host[], names: string) =>
-  Promise.all(hosts.map(host => shell(host, `apt-get update; apt-get install --yes ${names}`)));
+  Promise.all(hosts.map(host => exec(host, `apt-get update; apt-get install --yes ${names}`)));
 const upgrade = async () => {
   const { exitCode, stdout, stderr } = await a.run(['clusterctl', 'upgrade', '--yes'], {
     timeoutMs: 800_000,
@@ -43,14 +43,14 @@ test('three voters and a laptop form a cluster', async () => {
   laptop = lab.host('node-d');
   b = lab.host('node-b');
   // It joins last, so that it does not vote.
-  await shell(laptop, 'systemctl enable --now node-agent');
+  await exec(laptop, 'systemctl enable --now node-agent');
   await asRoot(a, 'clusterctl wait --for healthy --for members=4');
 });
 
 test('an upgrade goes on beside a dead source, ends without a laptop, and the laptop catches up on two of them', async () => {
   site.publish('debian', [{ name: 'library' }, { name: 'editor' }]);
   await install(lab.hosts, 'library editor');
-  await shell(
+  await exec(
     b,
     `echo 'deb ${site.url}/gone trixie main' >/etc/apt/sources.list.d/gone.list; apt-mark hold library`,
   );
@@ -73,21 +73,21 @@ test('an upgrade goes on beside a dead source, ends without a laptop, and the la
 
 test('a package whose source has died, and a member whose apt is broken, hold back nothing else', async () => {
   site.publish('vendor', [{ name: 'tool' }]);
-  await shell(
+  await exec(
     b,
     `echo 'deb [signed-by=/etc/apt/keyrings/site.gpg] ${site.url}/vendor trixie main' >/etc/apt/sources.list.d/gone.list`,
   );
   await install([b], 'tool');
   site.publish('vendor', [{ name: 'tool', version: '2' }]);
-  await shell(b, 'apt-get update');
+  await exec(b, 'apt-get update');
   rmSync(join(site.folder, 'vendor'), { recursive: true });
-  await shell(laptop, 'echo nonsense >/etc/apt/sources.list.d/bad.list');
+  await exec(laptop, 'echo nonsense >/etc/apt/sources.list.d/bad.list');
   site.publish('debian', [{ name: 'editor', version: '3' }]);
   const { text } = await upgrade();
   assert.match(text, /note: node-d is left out: .*bad\.list/);
   assert.match(text, /Upgrade done: 3 of 3 members done; node-b: cannot download tool/);
   assert.deepEqual(await versionsOf(lab.hosts, 'editor'), ['3', '3', '3', '2']);
-  for (const host of [b, laptop]) await shell(host, 'rm /etc/apt/sources.list.d/{gone,bad}.list -f');
+  for (const host of [b, laptop]) await exec(host, 'rm /etc/apt/sources.list.d/{gone,bad}.list -f');
 });
 
 test('packages, upgrades and webhooks use the proxy in /etc/environment, and old kernels and downloads go', async () => {
@@ -97,7 +97,7 @@ test('packages, upgrades and webhooks use the proxy in /etc/environment, and old
       '/etc/environment',
       `PATH="/nowhere"\nexport HTTP_PROXY="http://lab:hunter2@${a.ip}:3128"\n`,
     );
-    await shell(host, `sed -i 's|${site.url}|http://outside.example|' /etc/apt/sources.list`);
+    await exec(host, `sed -i 's|${site.url}|http://outside.example|' /etc/apt/sources.list`);
   }
   const kernels = [1, 2, 3, 4].map(each => ({
     name: `linux-image-6.12.${each}-amd64`,
@@ -105,7 +105,7 @@ test('packages, upgrades and webhooks use the proxy in /etc/environment, and old
   }));
   site.publish('debian', [...kernels, { name: 'compiler' }, { name: 'editor', version: '4' }]);
   const names = kernels.map(({ name }) => name);
-  await shell(
+  await exec(
     b,
     `export http_proxy=http://lab:hunter2@${a.ip}:3128; apt-get update; apt-get install --yes ${names.join(' ')}; apt-mark auto ${names.slice(1).join(' ')}`,
   );
@@ -115,14 +115,14 @@ test('packages, upgrades and webhooks use the proxy in /etc/environment, and old
   assert.deepEqual(await versionsOf(lab.hosts, 'editor'), ['4', '4', '4', '4']);
   // The first was installed by hand.
   assert.deepEqual((await Promise.all(names.map(name => versionsOf([b], name)))).flat(), ['1', '', '3', '4']);
-  assert.equal(await shell(b, 'find /var/cache/apt/archives -name "*.deb"'), '');
+  assert.equal(await exec(b, 'find /var/cache/apt/archives -name "*.deb"'), '');
   await asRoot(a, 'echo http://outside.example/hook | clusterctl cluster notify set');
   assert.ok(
     proxy.stdout.some(line => line === 'POST http://outside.example/hook'),
     String(proxy.stdout),
   );
-  assert.doesNotMatch(await shell(a, 'journalctl -o cat; cat /var/log/clusteros-upgrade.log'), /hunter2/);
-  for (const host of lab.hosts) await shell(host, ': >/etc/environment').then(() => site.useAsMirror(host));
+  assert.doesNotMatch(await exec(a, 'journalctl -o cat; cat /var/log/clusteros-upgrade.log'), /hunter2/);
+  for (const host of lab.hosts) await exec(host, ': >/etc/environment').then(() => site.useAsMirror(host));
   await asRoot(a, 'clusterctl cluster notify off');
 });
 
@@ -133,14 +133,14 @@ test('the repair on a full disk removes nothing that has worked, or that the clu
     ['drbd-utils-stand-in', 'viewer', 'newcomer'].map(name => withPostinst(name, failing)),
   );
   await asRoot(a, 'clusterctl package add drbd-utils-stand-in viewer --yes');
-  await shell(b, 'touch /run/full; ! apt-get install --reinstall --yes drbd-utils-stand-in viewer');
+  await exec(b, 'touch /run/full; ! apt-get install --reinstall --yes drbd-utils-stand-in viewer');
   await attempt(a, 'clusterctl package add newcomer --yes');
   await untilStatus(a, /node-b: .*the disk is full/);
   const states = "dpkg --status drbd-utils-stand-in viewer | awk '/^Status/ { print $4 }'";
-  assert.equal(await shell(b, states), 'half-configured\nhalf-configured\n');
-  await shell(b, 'rm /run/full');
+  assert.equal(await exec(b, states), 'half-configured\nhalf-configured\n');
+  await exec(b, 'rm /run/full');
   await waitForHealthy(a);
-  assert.equal(await shell(b, states), 'installed\ninstalled\n');
+  assert.equal(await exec(b, states), 'installed\ninstalled\n');
 });
 
 test('a new GRUB reaches no second member before the first has rebooted with it', async () => {
@@ -197,18 +197,18 @@ test('a Tailscale that cuts the member off is rolled back, and the schedule says
     /the scheduled upgrade did not start: the previous one has failed/,
   );
   await asRoot(a, 'clusterctl upgrade --schedule off --yes');
-  await shell(laptop, 'apt-mark hold tailscale');
+  await exec(laptop, 'apt-mark hold tailscale');
 });
 
 test('a Kubernetes server keeps a new minor release after a failure, and status names the way back', async () => {
   const k3s = (version: string, script: string) => withPostinst('clusteros-k3s', script, version);
   site.publish('debian', [k3s('1.34.9+k3s1', '')]);
   await install([laptop], 'clusteros-k3s');
-  await shell(laptop, 'mkdir -p /var/lib/rancher/k3s/server/db/etcd');
+  await exec(laptop, 'mkdir -p /var/lib/rancher/k3s/server/db/etcd');
   site.publish('debian', [k3s('1.35.3+k3s1', 'exit 1')]);
   const { text } = await upgrade();
   assert.match(text, /k3s and other packages are not rolled back.*only with the snapshot/s);
   const versions =
     'dpkg-query --show clusteros-k3s | cut -f 2; dpkg-deb -f /var/backups/clusteros/clusteros-k3s.deb Version';
-  assert.equal(await shell(laptop, versions), '1.35.3+k3s1\n1.34.9+k3s1\n');
+  assert.equal(await exec(laptop, versions), '1.35.3+k3s1\n1.34.9+k3s1\n');
 });

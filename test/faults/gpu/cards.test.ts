@@ -6,11 +6,11 @@ import {
   atHome,
   loginPackages,
   missingForSoak,
-  shell,
-  startCluster,
   untilSettled,
 } from '../../harness/cluster/cluster.ts';
 import { attempt, untilNode, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
+import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards, libcuda } from '../../harness/gpu/stand-ins.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
@@ -45,6 +45,7 @@ test('cards whose device files appear only at first use are offered, with the mo
     'node-c': [cards.strixHalo, cards.rx7900],
   };
   lab = await startCluster({
+    ...usualLab,
     packages: loginPackages,
     prepare: host => giveCards(host, all[host.name as 'node-a']),
   });
@@ -61,7 +62,7 @@ test('doctor test runs a job on each kind of card, and fails without the library
   assert.equal(broken.exitCode, 6);
   for (const host of [a, b]) {
     host.writeFile('/root/cuda.c', libcuda);
-    await shell(host, 'gcc -shared -fPIC -o /usr/lib/libcuda.so.1 /root/cuda.c');
+    await exec(host, 'gcc -shared -fPIC -o /usr/lib/libcuda.so.1 /root/cuda.c');
   }
   const output = await guide.follow('Use GPUs', shellOn(a, '/root'), { mayExitWith: 6 });
   t.diagnostic(output);
@@ -75,7 +76,7 @@ test('doctor test runs a job on each kind of card, and fails without the library
 test('a card that somebody uses outside SLURM is held back, and a display or a job does not count', async () => {
   const run = (name: string, bus: number, mib: number) =>
     `cp /usr/bin/sleep /tmp/${name}; /tmp/${name} 600 & echo 00000000:0${bus}:00.0, $!, ${mib} >>/run/gpu-clients; wait`;
-  await shell(b, 'install -m 666 /dev/null /run/gpu-clients');
+  await exec(b, 'install -m 666 /dev/null /run/gpu-clients');
   await b.spawn(asUser(run('gnome-shell', 2, 250)));
   const own = await submit('-w node-b --gres=gpu:1', run('of-job', 2, 9000));
   await untilOutput(b, 'cat /run/gpu-clients', /9000/);
@@ -89,7 +90,7 @@ test('a card that somebody uses outside SLURM is held back, and a display or a j
   await atHome(a, `scancel ${own}`);
   await untilGres(b, 'gpu:t4:1');
   assert.equal(await given('-w node-b --gres=gpu:1'), 'node-b 1');
-  await shell(b, 'pkill -x train; pkill -x gnome-shell');
+  await exec(b, 'pkill -x train; pkill -x gnome-shell');
   await untilGres(b, 'gpu:t4:2');
   await untilSettled(lab);
 });
@@ -98,7 +99,7 @@ test('graphics in the processor are offered only on request, and users can open 
   await untilGres(c, 'gpu:rx7900xtx:1');
   assert.equal(await given('-w node-c --gres=gpu:1'), 'node-c 1');
   await atHome(c, ': <>/dev/kfd <>/dev/dri/renderD129');
-  await shell(a, 'clusterctl member share set --integrated-gpus --yes');
+  await exec(a, 'clusterctl member share set --integrated-gpus --yes');
   await untilGres(c, 'gpu:amd1586:1,gpu:rx7900xtx:1');
 });
 
@@ -109,30 +110,30 @@ test('a lost card is not given to a job, and costs neither the running job nor a
     'clusterctl gpu list',
     new RegExp(`a6000 +NVIDIA RTX A6000 +1.0/48 +7 % +51 C +${running} +ok`),
   );
-  await shell(a, 'echo lost >/run/gpu-fault');
+  await exec(a, 'echo lost >/run/gpu-fault');
   await untilStatus(b, /DEGRADED.*node-a: GPU 0000:01:00.0: .*fallen off the bus/s);
   await untilNode(b, a.name, /draining/);
   const waiting = await submit('-w node-a --gres=gpu:1', '[ $CUDA_VISIBLE_DEVICES = 1 ]');
   const typed = await submit('--gres=gpu:a6000:1', 'true');
-  await shell(a, 'touch /run/finish');
+  await exec(a, 'touch /run/finish');
   for (const job of [running, waiting, typed]) await untilState(job, 'COMPLETED');
   await untilGres(a, 'gpu:a6000:1');
 });
 
 test('after a driver mismatch, no card is offered, and a job that waits for one runs after the repair', async () => {
   const waiting = await submit('--hold --gres=gpu:t4:1', 'true');
-  await shell(b, 'echo mismatch >/run/gpu-fault');
+  await exec(b, 'echo mismatch >/run/gpu-fault');
   await untilStatus(a, /node-b: 2 GPUs: driver\/library version mismatch/);
   await untilGres(b, '\\(null\\)');
   await atHome(a, `scontrol release ${waiting}`);
   assert.equal(await given('-w node-b'), 'node-b');
-  for (const host of [a, b]) await shell(host, 'rm /run/gpu-fault');
+  for (const host of [a, b]) await exec(host, 'rm /run/gpu-fault');
   await untilState(waiting, 'COMPLETED');
   await untilSettled(lab);
 });
 
 test('two jobs share one card as shards, on the members with a tag', async () => {
-  await shell(a, 'clusterctl member tag node-b use=course');
+  await exec(a, 'clusterctl member tag node-b use=course');
   await guide.follow('clusterctl member share set --tag use=course --gpu-shards 4', shellOn(a, '/root'));
   await untilGres(b, 'gpu:t4:2,shard:(t4:)?8');
   const jobs = [await submit('--gres=shard:1', 'sleep 600'), await submit('--gres=shard:1', 'sleep 600')];
@@ -147,13 +148,13 @@ test("an operator's gres.conf is used, and one that cannot work is reported", as
     'NodeName=node-b Name=gpu Type=mine File=/dev/nvidia[0-1]\nNodeName=other Name=gpu File=/dev/x\n',
   );
   await untilGres(b, 'gpu:mine:2');
-  const pid = await shell(b, 'pgrep -x slurmd');
+  const pid = await exec(b, 'pgrep -x slurmd');
   assert.equal(await given('--gres=gpu:mine:2'), 'node-b 0,1');
   await untilSettled(lab);
-  assert.equal(await shell(b, 'pgrep -x slurmd'), pid);
+  assert.equal(await exec(b, 'pgrep -x slurmd'), pid);
   b.writeFile('/etc/slurm/gres.conf', 'Name=gpu Typo=mine File=/dev/nvidia0\n');
   await untilStatus(a, /slurm +failing +node-b: .*gres\.conf/);
-  await shell(b, 'rm /etc/slurm/gres.conf');
+  await exec(b, 'rm /etc/slurm/gres.conf');
   await untilSettled(lab);
 });
 

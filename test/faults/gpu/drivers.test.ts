@@ -1,9 +1,9 @@
 // `clusterctl gpu enable` with the real apt. The packages and NVIDIA's repository are stand-ins with the real names.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { shell } from '../../harness/cluster/cluster.ts';
 import { untilStatus } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
@@ -63,8 +63,8 @@ test('each member gets the driver for its cards, and a working driver is left al
 test('a newer driver waits for a drained upgrade, and never reaches the Pascal card', async () => {
   publishNvidia('610');
   const a = lab.host('node-a');
-  const plan = JSON.parse(await shell(a, 'clusterctl upgrade --dry-run -o json'));
+  const plan = JSON.parse(await exec(a, 'clusterctl upgrade --dry-run -o json'));
   assert.deepEqual(plan.rebooting, ['node-a']);
-  await shell(a, 'clusterctl package add mokutil');
+  await exec(a, 'clusterctl package add mokutil');
   assert.deepEqual(await versionsOf([a], 'nvidia-kernel-open-dkms'), ['595']);
 });

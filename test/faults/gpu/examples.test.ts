@@ -1,9 +1,11 @@
 // Runs the scripts in examples/ with the real frameworks. Each host has a LAN of its own, a docker0, and its name at 127.0.1.1.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { atHome, loginPackages, missingForSoak, shell, startCluster } from '../../harness/cluster/cluster.ts';
+import { atHome, loginPackages, missingForSoak } from '../../harness/cluster/cluster.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { wheelsOf, workflowPackages } from '../../harness/cluster/wheels.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -16,7 +18,7 @@ after(() => lab?.stop());
 
 async function atOwnSite(host: Host): Promise<void> {
   const lan = `192.168.${host.ip.split('.')[3]}`;
-  await shell(
+  await exec(
     host,
     `echo 127.0.1.1 ${host.name} >>/etc/hosts; : >/etc/resolv.conf
 for each in docker0=172.17.0.1/16 lan0=${lan}.2/24; do
@@ -31,7 +33,7 @@ const batch = (file: string) =>
   run(`sbatch --wait --output=log ${file} >/dev/null || { cat log; false; }; cat log`);
 
 test('PyTorch trains with DDP on two hosts', async t => {
-  lab = await startCluster({ packages, prepare: atOwnSite });
+  lab = await startCluster({ ...usualLab, packages, prepare: atOwnSite });
   await atHome(lab.host('node-b'), 'cp -r /usr/share/doc/clusteros/examples/jobs examples');
   const output = await batch('ddp.sh');
   t.diagnostic(output);

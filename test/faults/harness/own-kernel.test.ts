@@ -4,8 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { labTree, shell } from '../../harness/cluster/cluster.ts';
+import { labTree } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { exec } from '../../harness/exec.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import { treeWith } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -32,8 +33,8 @@ test('both kinds of host are in one lab', async () => {
   });
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
   const script = 'hostname; cat /sys/fs/cgroup/cgroup.controllers';
-  assert.equal(await shell(a, script), 'node-a\ncpuset cpu io memory pids\n');
-  assert.equal(await shell(d, script), 'node-d\n');
+  assert.equal(await exec(a, script), 'node-a\ncpuset cpu io memory pids\n');
+  assert.equal(await exec(d, script), 'node-d\n');
   assert.deepEqual([await reaches(a, b), await reaches(a, d), await reaches(d, a)], [true, true, true]);
 });
 
@@ -63,7 +64,7 @@ test('signals reach a command, and its log file is followed', async () => {
 test('files are the same inside and outside at once', async () => {
   a.writeFile('/srv/new/file', 'one\n', { mode: 0o640, owner: { uid: 5, gid: 60 } });
   assert.equal(a.readFile('/srv/new/file'), 'one\n');
-  assert.equal(await shell(a, "cd /srv/new; echo two >>file; stat -c '%a %u %g' file"), '640 5 60\n');
+  assert.equal(await exec(a, "cd /srv/new; echo two >>file; stat -c '%a %u %g' file"), '640 5 60\n');
   assert.equal(a.readFile('/srv/new/file'), 'one\ntwo\n');
   assert.equal(a.readFile('/proc/sys/kernel/hostname'), 'node-a\n');
 });
@@ -79,7 +80,7 @@ test('cuts drop packets silently, and commands still work', async () => {
 });
 
 test('a power cut loses what was not synced, and a reboot does not', async () => {
-  await shell(c, 'cd /root; echo synced >file; sync file .; echo lost >>file');
+  await exec(c, 'cd /root; echo synced >file; sync file .; echo lost >>file');
   await lab.powerOff(c.name);
   await assert.rejects(c.run(['true']), /node-c is off/);
   await lab.renumber(c.name, 33);
@@ -105,18 +106,18 @@ exportfs -o rw,sync,fsid=0,no_subtree_check,no_root_squash ${c.ip}:/export`;
 resource home { protocol C; device /dev/drbd0; disk /dev/loop0; meta-disk internal; ${copies} }\n`,
     );
     host.writeFile('/etc/nfs.conf.d/lab.conf', '[nfsd]\ngrace-time=10\nlease-time=10\n');
-    await shell(host, `fallocate -l 1G /copy.img; ${attach}; drbdadm create-md home; drbdadm up home; sync`);
+    await exec(host, `fallocate -l 1G /copy.img; ${attach}; drbdadm create-md home; drbdadm up home; sync`);
   }
-  await shell(
+  await exec(
     a,
     `drbdadm wait-connect home; drbdadm -- --clear-bitmap new-current-uuid home; drbdadm primary home
 mkfs.xfs -qK /dev/drbd0; ${serve}`,
   );
-  const sum = await shell(c, `${mountFrom(a)}; head -c 200M /dev/urandom | tee /mnt/data | sha256sum`);
+  const sum = await exec(c, `${mountFrom(a)}; head -c 200M /dev/urandom | tee /mnt/data | sha256sum`);
   await Promise.all([a, b, c].map(({ name }) => lab.powerOff(name)));
   await Promise.all([b, c].map(({ name }) => lab.powerOn(name)));
-  await shell(b, `${attach}; drbdadm up home; drbdadm primary home; ${serve}`);
-  assert.equal(await shell(c, `${mountFrom(b)}; sha256sum </mnt/data`), sum);
+  await exec(b, `${attach}; drbdadm up home; drbdadm primary home; ${serve}`);
+  assert.equal(await exec(c, `${mountFrom(b)}; sha256sum </mnt/data`), sum);
 });
 
 test("a panic fails the test as the kernel's fault, and the logs are kept", () => {

@@ -3,14 +3,10 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { mariadbd } from '../../../src/integrations/slurm/accounting/database.ts';
 import { slurmctld } from '../../../src/integrations/slurm/daemons/daemons.ts';
-import {
-  controllerOf,
-  missingForSoak,
-  shell,
-  startCluster,
-  untilSettled,
-} from '../../harness/cluster/cluster.ts';
+import { controllerOf, missingForSoak, untilSettled } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -32,13 +28,13 @@ const daemons = {
 
 /** Kills a process, and waits until another one has replaced it. */
 async function killAndAwait(on: Host, pattern: string): Promise<void> {
-  const pid = (await shell(on, `pgrep --oldest ${pattern}`)).trim();
-  await shell(on, `pkill -KILL ${pattern}`);
+  const pid = (await exec(on, `pgrep --oldest ${pattern}`)).trim();
+  await exec(on, `pkill -KILL ${pattern}`);
   await untilOutput(on, `pgrep ${pattern}`, new RegExp(`^(?!${pid}$)\\d+$`, 'm'));
 }
 
 test('three machines run SLURM with accounting and shared homes', async () => {
-  lab = await startCluster();
+  lab = await startCluster(usualLab);
   host = await controllerOf(lab);
   others = lab.hosts.filter(each => each !== host) as [Host, Host];
   await runJobOn(host);
@@ -61,12 +57,12 @@ test('the accounting has every one of these jobs', async () => {
 
 test('a daemon whose PID file names a process that has ended is replaced, and runs only once', async () => {
   for (const { program, pidFile } of [mariadbd, slurmctld]) {
-    const pid = (await shell(host, `cat ${pidFile}`)).trim();
-    await shell(host, `sh -c 'echo $$' >${pidFile}`);
+    const pid = (await exec(host, `cat ${pidFile}`)).trim();
+    await exec(host, `sh -c 'echo $$' >${pidFile}`);
     await untilOutput(host, `ps -o comm= -p ${pid} || echo ended`, /^ended/);
     await untilSettled(lab);
     // Debian's own MariaDB runs too.
-    assert.equal(await shell(host, `ps -C ${program} -o unit:60= | grep -c ^clusteros-`), '1\n');
+    assert.equal(await exec(host, `ps -C ${program} -o unit:60= | grep -c ^clusteros-`), '1\n');
   }
   await runJobOn(host);
 });
@@ -74,11 +70,11 @@ test('a daemon whose PID file names a process that has ended is replaced, and ru
 test('/cluster is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {
   const [worker] = others;
   // With WorkingDirectory=, systemd would stop the unit together with the mount.
-  await shell(worker, 'systemd-run --quiet --unit=shell --uid=ada env --chdir=/cluster/home/ada sleep 900');
+  await exec(worker, 'systemd-run --quiet --unit=shell --uid=ada env --chdir=/cluster/home/ada sleep 900');
   await untilOutput(worker, 'pgrep --uid ada --exact sleep', /\d/);
-  await shell(worker, 'umount --lazy /cluster');
+  await exec(worker, 'umount --lazy /cluster');
   await runJobOn(worker);
-  await shell(worker, 'systemctl stop shell');
+  await exec(worker, 'systemctl stop shell');
   await untilSettled(lab);
 });
 
@@ -95,7 +91,7 @@ test('members that create the same home folders at once lose no file', async () 
     );
   const race =
     'node-agent task create-folders /run/race & for n in {0..99}; do until touch /cluster/race/$n/$(hostname); do [ -n "$(jobs -r)" ] || break; done; done; wait';
-  await shell(host, 'mkdir /cluster/race');
+  await exec(host, 'mkdir /cluster/race');
   await Promise.all(lab.hosts.map(each => attempt(each, race)));
-  assert.equal(await shell(host, 'ls /cluster/race/*/* | wc -l'), '300\n');
+  assert.equal(await exec(host, 'ls /cluster/race/*/* | wc -l'), '300\n');
 });

@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { untilHealthy } from '../../harness/cluster/agent-service.ts';
-import { missingForSoak, shell, startCluster, untilSettled } from '../../harness/cluster/cluster.ts';
+import { missingForSoak, untilSettled } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { checkLoad, restartHalted, startLoad } from '../../harness/cluster/steady-load.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -17,9 +19,9 @@ let lab: Lab;
 after(() => lab?.stop());
 
 test('three reboots that are requested at once run one at a time, and lose no job and no write', async t => {
-  lab = await startCluster({ spares: 1 });
+  lab = await startCluster({ ...usualLab, hosts: 4 });
   const [storage, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
-  await shell(login, 'systemctl start node-agent');
+  await exec(login, 'systemctl start node-agent');
   await untilHealthy(login);
   await startLoad(lab, login);
   const startMs = performance.now();
@@ -32,7 +34,7 @@ test('three reboots that are requested at once run one at a time, and lose no jo
       /node-./.exec(
         await untilOutput(login, 'clusterctl cluster leader -o json', new RegExp(`"name": "(?!${name})`)),
       ) ?? [];
-    await shell(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
+    await exec(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
     t.diagnostic(`killed the leader on ${leader}`);
   };
   let isOver = false;

@@ -1,17 +1,16 @@
 // A user fills the small system disk of the SLURM controller.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
   controllerOf,
   loginPackages,
   missingForSoak,
-  shell,
-  startCluster,
   untilSettled,
 } from '../../harness/cluster/cluster.ts';
 import { untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -28,28 +27,32 @@ for folder in /var/lib/slurm /var/lib/clusteros /var/spool /var/tmp; do
 done`;
 
 test("SLURM saves its queue and its accounts in root's reserve while a user keeps the system disk full", async () => {
-  lab = await startCluster({ packages: loginPackages, prepare: each => shell(each, smallSystemDisk) });
+  lab = await startCluster({
+    ...usualLab,
+    packages: loginPackages,
+    prepare: each => exec(each, smallSystemDisk),
+  });
   host = await controllerOf(lab);
-  const agent = () => shell(host, 'systemctl show -P MainPID node-agent');
+  const agent = () => exec(host, 'systemctl show -P MainPID node-agent');
   const before = await agent();
   const fill = 'for size in 100M 1M 4k; do while fallocate -l $size /var/tmp/fill$((++n)); do :; done; done';
   await host.spawn(asUser(`for _ in {1..300}; do ${fill} 2>/dev/null; sleep 0.5; done`));
   await untilStatus(host, /the system disk is full, and ada has [\d.]+ GiB in \/var\/tmp/);
-  await done(host, asUser(`sbatch --wait --mem=10 -J full -w ${host.name} -o /dev/null --wrap true`));
+  await exec(host, asUser(`sbatch --wait --mem=10 -J full -w ${host.name} -o /dev/null --wrap true`));
   await untilOutput(
     host,
     'sacct -anX --name=full -o state; df --output=avail /disk',
     /COMPLETED\s+Avail\s+0\n/,
   );
   // slurmstepd and slurmd write these files as root.
-  const reserve = async () => Number(await shell(host, 'stat -fc %f /disk'));
+  const reserve = async () => Number(await exec(host, 'stat -fc %f /disk'));
   const blocks = await reserve();
   const onHost = `srun --mem=10 -w ${host.name}`;
   await host.run(
     asUser(`${onHost} --label -o /var/tmp/fill%t sh -c 'yes $(printf %0900d 0) | head -c 300M'`),
     { timeoutMs: 240_000 },
   );
-  await shell(host, 'install -m 666 /dev/null /var/tmp/fill-of-root0');
+  await exec(host, 'install -m 666 /dev/null /var/tmp/fill-of-root0');
   await host.run(
     asUser(`${onHost} --label -o /var/tmp/fill-of-root%t sh -c 'yes $(printf %0900d 0) | head -c 60M'`),
     { timeoutMs: 240_000 },
@@ -61,8 +64,8 @@ test("SLURM saves its queue and its accounts in root's reserve while a user keep
   assert.match(copy.stderr, /REQUEST_FILE_BCAST/);
   const usedMib = ((blocks - (await reserve())) * 4096) / 2 ** 20;
   assert.ok(usedMib < 30, `${usedMib} MiB of the reserve are gone`);
-  assert.doesNotMatch(await shell(host, `sinfo -hn ${host.name} -o %T`), /drain/);
-  await shell(host, 'pkill --uid ada; sleep 1; rm /var/tmp/fill*');
+  assert.doesNotMatch(await exec(host, `sinfo -hn ${host.name} -o %T`), /drain/);
+  await exec(host, 'pkill --uid ada; sleep 1; rm /var/tmp/fill*');
   await untilSettled(lab);
   assert.equal(await agent(), before);
 });

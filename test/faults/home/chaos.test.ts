@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asUser } from '../../harness/cluster/cluster.ts';
-import { boot, newStorageCluster, rolesIn } from '../../harness/cluster/replicated.ts';
+import { boot, rolesIn } from '../../harness/cluster/replicated.ts';
+import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Child } from '../../harness/lab/child.ts';
@@ -93,7 +94,7 @@ async function partition(cutting: Promise<void>, forMs: number): Promise<void> {
 }
 
 step(`three members write (seed ${seed})`, async () => {
-  lab = await newStorageCluster();
+  lab = await startCluster(storageLab);
   writers = lab.hosts.map(host => new Writer(host));
   for (const writer of writers) await writer.start();
   for (const writer of writers) await writer.goesOn();

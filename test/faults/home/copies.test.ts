@@ -2,13 +2,8 @@
 import assert from 'node:assert/strict';
 import { atHome, loginPackages } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import {
-  boot,
-  copiesOn,
-  formCluster,
-  newStorageMachines,
-  SyncedWriter,
-} from '../../harness/cluster/replicated.ts';
+import { boot, copiesOn, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { formCluster, startCluster, storageLab, storageMachines } from '../../harness/cluster/start.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
@@ -29,12 +24,9 @@ const untilServer = (name: string | undefined) =>
   });
 
 step('a second machine with an NFS server of its own gets no copy, and status says why', async () => {
-  lab = await newStorageMachines({
-    hosts: 3,
-    tree: debianTree('bookworm', loginPackages),
-  });
+  lab = await startCluster({ ...storageMachines, hosts: 3, tree: debianTree('bookworm', loginPackages) });
   [a, b, c] = lab.hosts as [Host, Host, Host];
-  await formCluster([a]);
+  await formCluster([a], storageLab);
   await asRoot(b, "echo '/opt *(ro,no_subtree_check)' >/etc/exports");
   await joinCluster(b, a);
   await untilStatus(a, /^home +warning .*only one current copy: node-b has an NFS server of its own/m);

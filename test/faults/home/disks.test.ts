@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, untilStatus } from '../../harness/cluster/observe.ts';
-import { newDisk, newStorageCluster, rolesIn, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { newDisk, rolesIn, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
@@ -23,7 +24,7 @@ const untilPrimary = (host: Host) =>
   });
 
 step('three machines keep the folders', async () => {
-  lab = await newStorageCluster();
+  lab = await startCluster(storageLab);
   [a, , c] = lab.hosts as [Host, Host, Host];
 });
 

@@ -4,14 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { atHome } from '../../harness/cluster/cluster.ts';
 import { installDeb } from '../../harness/cluster/installed-package.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import {
-  blockReplication,
-  boot,
-  formCluster,
-  newStorageMachines,
-  rolesIn,
-  SyncedWriter,
-} from '../../harness/cluster/replicated.ts';
+import { blockReplication, boot, rolesIn, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { formCluster, startCluster, storageLab, storageMachines } from '../../harness/cluster/start.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
@@ -24,10 +18,10 @@ let lab: Lab;
 step(
   'three machines keep the folders, although a user has taken the names of the locks of DRBD',
   async () => {
-    lab = await newStorageMachines({ hosts: 3, ownKernels: { memoryMib: 1536 } });
+    lab = await startCluster({ ...storageMachines, hosts: 3, ownKernels: { memoryMib: 1536 } });
     for (const host of lab.hosts)
       await asRoot(host, 'runuser -u nobody -- mkdir /run/lock/drbd-147-{140,141,142}');
-    await formCluster(lab.hosts);
+    await formCluster(lab.hosts, storageLab);
   },
 );
 

@@ -3,13 +3,8 @@ import assert from 'node:assert/strict';
 import { asUser, atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { fillHome, homeListing } from '../../harness/cluster/people.ts';
-import {
-  boot,
-  initLine,
-  newDisk,
-  newStorageMachines,
-  SyncedWriter,
-} from '../../harness/cluster/replicated.ts';
+import { boot, newDisk, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { initLine, startCluster, storageMachines } from '../../harness/cluster/start.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
@@ -22,7 +17,7 @@ let lab: Lab;
 let a: Host;
 
 step('local files move into the replicated folders, and count for the quotas', async () => {
-  lab = await newStorageMachines({ hosts: 1, diskGib: 18 });
+  lab = await startCluster({ ...storageMachines, hosts: 1, diskGib: 18 });
   a = lab.host('node-a');
   await asRoot(
     a,

@@ -1,9 +1,11 @@
 // The only current copy of the shared folders is away for five minutes, so that this file fits into CI. MINUTES=60 makes it an hour.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { asUser, atHome, shell } from '../../harness/cluster/cluster.ts';
+import { asUser, atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { blockReplication, boot, newStorageCluster, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { blockReplication, boot, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { startCluster, storageLab } from '../../harness/cluster/start.ts';
+import { exec } from '../../harness/exec.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -20,7 +22,7 @@ let c: Host;
 let job: SyncedWriter;
 
 step('the standby is away while the server writes and dies, and does not serve when it returns', async () => {
-  lab = await newStorageCluster();
+  lab = await startCluster(storageLab);
   [a, b, c] = lab.hosts as [Host, Host, Host];
   await asRoot(c, "ssh-keygen -q -t ed25519 -N '' -f key; mkdir -p .ssh; cat key.pub >>.ssh/authorized_keys");
   await lab.powerOff(b.name);
@@ -37,19 +39,19 @@ step('the standby is away while the server writes and dies, and does not serve w
 });
 
 step(`for ${minutes} minutes, the agent, status and root's login respond, and jobs wait`, async () => {
-  const agent = () => shell(c, 'systemctl show --property=MainPID node-agent');
+  const agent = () => exec(c, 'systemctl show --property=MainPID node-agent');
   const [before, confirmed] = [await agent(), job.confirmed];
   await untilOutput(c, "sinfo -h -N -o '%N %T' | xargs", /node-b drained.* node-c draining/);
   await asRoot(c, "runuser -u ada -- sbatch -D /cluster/home/ada --mem=10 --wrap 'echo late >late'");
   for (let minute = 0; minute < minutes; minute++) {
     await sleep(60_000);
     assert.match((await attempt(c, 'clusterctl status')).text, /wait for node-a, which is offline/);
-    assert.equal(await shell(c, 'ssh -q -i /root/key -o StrictHostKeyChecking=no localhost echo in'), 'in\n');
-    assert.equal(await shell(c, 'squeue -h -o %T | sort | xargs'), 'PENDING RUNNING\n');
+    assert.equal(await exec(c, 'ssh -q -i /root/key -o StrictHostKeyChecking=no localhost echo in'), 'in\n');
+    assert.equal(await exec(c, 'squeue -h -o %T | sort | xargs'), 'PENDING RUNNING\n');
   }
   assert.equal(await agent(), before);
   assert.equal(job.confirmed, confirmed);
-  assert.match(await shell(b, 'cat /proc/drbd'), /ro:Secondary/);
+  assert.match(await exec(b, 'cat /proc/drbd'), /ro:Secondary/);
 });
 
 step('a member shuts down, although it has data for the server', async t => {

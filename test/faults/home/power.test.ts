@@ -1,7 +1,8 @@
 // All three machines lose power and their unsynced data, under a job load and a syncing writer. The cluster must return without help.
 import { asUser, atHome } from '../../harness/cluster/cluster.ts';
 import { runJobOn, secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
-import { boot, formCluster, newStorageMachines, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { boot, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { formCluster, startCluster, storageLab, storageMachines } from '../../harness/cluster/start.ts';
 import { journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -15,8 +16,8 @@ const job = 'sleep 2; echo $SLURM_JOB_ID | dd of=jobs/$SLURM_JOB_ID conv=fsync s
 const submitter = `cd; for _ in {1..300}; do sbatch --parsable --mem=10 -o /dev/null --wrap '${job}'; sleep 1; done`;
 
 test('three machines run jobs on replicated folders', async () => {
-  lab = await newStorageMachines({ hosts: 3 });
-  await formCluster(lab.hosts);
+  lab = await startCluster({ ...storageMachines, hosts: 3 });
+  await formCluster(lab.hosts, storageLab);
   await atHome(lab.host('node-a'), 'mkdir jobs');
 });
 

@@ -2,15 +2,16 @@
 import assert from 'node:assert/strict';
 import { atHome } from '../../harness/cluster/cluster.ts';
 import { fillHome, homeListing } from '../../harness/cluster/people.ts';
+import { fullLab, startCluster } from '../../harness/cluster/start.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { asRoot, journey, newFullLab, waitForHealthy } from '../../harness/journey.ts';
+import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 
 const step = journey();
 const guide = new Guide('faults/home/restores.test.ts');
 
 step('users restore deleted files from the backup, and keep their newer work', async () => {
-  const [a, b, c] = (await newFullLab(3)).hosts as [Host, Host, Host];
+  const [a, b, c] = (await startCluster(fullLab)).hosts as [Host, Host, Host];
   await asRoot(a, 'clusterctl project add vision --member ada');
   await atHome(b, `${fillHome}; mkdir -p p/{a,b,c}; touch p/{a,b,c}/file`);
   await guide.follow('Back up the home folders', shellOn(a, '/root'));

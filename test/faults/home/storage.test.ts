@@ -1,11 +1,13 @@
 // Machines with a past join a cluster with shared folders, and the users' files follow a change of the storage.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { asUser, atHome, missingForSoak, shell } from '../../harness/cluster/cluster.ts';
+import { asUser, atHome, missingForSoak } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { fillHome, homeListing, leaveFuseMount, makeLongPath } from '../../harness/cluster/people.ts';
+import { bareLab, startCluster } from '../../harness/cluster/start.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { asRoot, newLab, waitForHealthy } from '../../harness/journey.ts';
+import { asRoot, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -22,7 +24,7 @@ after(() => lab?.stop());
 
 async function runningMove(): Promise<number> {
   const all: { id: number; kind: string; outcome: string }[] = JSON.parse(
-    await shell(a, 'clusterctl operations -o json'),
+    await exec(a, 'clusterctl operations -o json'),
   );
   return (
     all.find(({ kind, outcome }) => kind === 'move-storage' && outcome === 'running')?.id ??
@@ -31,7 +33,7 @@ async function runningMove(): Promise<number> {
 }
 
 test('a folder that is not shared, or that users can change, is refused', async () => {
-  lab = await newLab(4);
+  lab = await startCluster({ ...bareLab, hosts: 4 });
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
   const set = async (storage: string) => (await attempt(a, `clusterctl home set ${storage} --yes`)).text;
   assert.match(await set('/srv'), /on node-[bc], \/srv is not the folder that the other members have/);
@@ -39,7 +41,7 @@ test('a folder that is not shared, or that users can change, is refused', async 
   assert.match(await set('/missing'), /\/missing does not exist/);
   assert.match(await set('replicated'), /no member can store .*node-a has no kernel of its own/);
   await asRoot(a, 'clusterctl home set /lustre/lab --dry-run');
-  assert.equal(await shell(a, 'find /srv /lustre/lab -mindepth 1'), '');
+  assert.equal(await exec(a, 'find /srv /lustre/lab -mindepth 1'), '');
 });
 
 test('local files move into the shared folders once the jobs have ended, and no version is lost', async () => {
@@ -53,7 +55,7 @@ test('local files move into the shared folders once the jobs have ended, and no 
   await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
   await untilOutput(a, 'sinfo -hN -o %T | grep -c drain', /^3$/m);
   await atHome(a, "sbatch --mem=10 -o /dev/null --wrap 'cat thesis.tex >queued'");
-  await shell(c, 'touch /var/tmp/go');
+  await exec(c, 'touch /var/tmp/go');
   await moved;
   await waitForHealthy(a);
   await untilOutput(a, 'squeue -h; echo end', /^end/);
@@ -70,24 +72,24 @@ test('local files move into the shared folders once the jobs have ended, and no 
 
 test("a machine's own /cluster is not hidden", async () => {
   // The owner has only sudo and a key in /home. Two other accounts have each other's UIDs in the cluster.
-  await shell(
+  await exec(
     d,
     `useradd -m -G sudo owner; ssh-keygen -q -t ed25519 -N '' -f /root/key; install -D -o owner /root/key.pub ~owner/.ssh/authorized_keys
 useradd -m -u 20002 ada; useradd -m -u 20000 bob; echo local >~ada/file; mkdir -p /cluster/data; echo theirs >/cluster/data/file`,
   );
   const join = async () => await attempt(d, `timeout 40 env ${await asRoot(a, 'clusterctl invite')}`);
   assert.match((await join()).text, /change the UID of ada from 20002.*confirmation required/s);
-  await shell(d, 'userdel ada; userdel bob');
+  await exec(d, 'userdel ada; userdel bob');
   await join();
   await untilStatus(a, /^home +failing +node-d: \/cluster\/data is not from this cluster/m);
-  assert.equal(await shell(d, 'cat /cluster/data/file'), 'theirs\n');
+  assert.equal(await exec(d, 'cat /cluster/data/file'), 'theirs\n');
 });
 
 test("its owner keeps his login, and its accounts move nobody's files", async () => {
   const before = await homeListing(a);
   // The accounts come back, as after a restore of /etc.
   await untilOutput(d, 'id -u ada bob', /^20000\n20002$/m);
-  await shell(
+  await exec(
     d,
     `systemctl stop node-agent; sed -i 's/^ada:x:20000/ada:x:20002/; s/^bob:x:20002/bob:x:20000/' /etc/passwd
 mv /cluster/data /srv; systemctl start node-agent`,
@@ -95,17 +97,17 @@ mv /cluster/data /srv; systemctl start node-agent`,
   await untilOutput(d, 'mountpoint /cluster', /is a mountpoint/);
   await untilStatus(a, /^users +failing +node-d: user ada already exists with UID 20002/m);
   assert.equal(
-    await shell(d, 'ssh -i /root/key -o StrictHostKeyChecking=no owner@localhost pwd; cat /home/ada/file'),
+    await exec(d, 'ssh -i /root/key -o StrictHostKeyChecking=no owner@localhost pwd; cat /home/ada/file'),
     '/home/owner\nlocal\n',
   );
   assert.equal(await homeListing(a), before);
-  assert.equal(await shell(a, 'stat -c %U /cluster/home/*; ls -A /home'), 'ada\nbob\n');
+  assert.equal(await exec(a, 'stat -c %U /cluster/home/*; ls -A /home'), 'ada\nbob\n');
   await asRoot(a, 'clusterctl member remove node-d --force --yes');
   await waitForHealthy(a);
 });
 
 test('a member whose file system is not mounted does not use the folder below it', async () => {
-  await shell(
+  await exec(
     c,
     'systemctl stop node-agent cluster.mount; mount -t tmpfs -o mode=755 none /lustre/lab; systemctl start node-agent',
   );
@@ -114,13 +116,13 @@ test('a member whose file system is not mounted does not use the folder below it
     /^home +failing +node-c: \/lustre\/lab is not the folder that the other members have/m,
   );
   assert.notEqual((await attempt(c, 'systemctl start cluster.mount')).exitCode, 0);
-  await shell(c, 'umount /lustre/lab');
+  await exec(c, 'umount /lustre/lab');
   await waitForHealthy(a);
 });
 
 test('a lab that shares /home itself keeps its homes there', async () => {
   await guide.follow('clusterctl user add cem --home /home/cem', shellOn(a, '/root'));
-  assert.equal(await shell(b, 'runuser -l cem -c pwd'), '/home/cem\n');
+  assert.equal(await exec(b, 'runuser -l cem -c pwd'), '/home/cem\n');
 });
 
 test('a server that cannot be mounted stops no job, and the operator can turn back', async () => {
@@ -142,7 +144,7 @@ test('the files move out of the shared storage and back, and wait for a user who
   const login = await b.spawn(asUser('cd; exec sleep 600'));
   const moved = asRoot(a, 'clusterctl home set none --yes --timeout 8m');
   await untilOutput(a, 'clusterctl status', /node-b: process \d+ of ada is using \/cluster/);
-  await shell(b, 'pkill --uid ada sleep');
+  await exec(b, 'pkill --uid ada sleep');
   await moved;
   login.kill('SIGKILL');
   const listings = await Promise.all(
@@ -171,7 +173,7 @@ test('a move that waits for a job excludes a removal, and can be cancelled', asy
   assert.match(text, /has cancelled it/);
   await waitForHealthy(a);
   assert.equal(
-    await shell(c, 'squeue -h -o %T; scancel --user ada; findmnt -no target /cluster'),
+    await exec(c, 'squeue -h -o %T; scancel --user ada; findmnt -no target /cluster'),
     'RUNNING\n/cluster\n',
   );
 });

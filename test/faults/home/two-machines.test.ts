@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { boot, newStorageCluster, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { boot, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -16,7 +17,7 @@ let a: Host;
 let b: Host;
 
 step('the standby dies, and the voter goes on', async t => {
-  lab = await newStorageCluster(2);
+  lab = await startCluster({ ...storageLab, hosts: 2, members: 2 });
   [a, b] = lab.hosts as [Host, Host];
   const writer = await SyncedWriter.start(a, 'standby');
   await lab.powerOff(b.name);

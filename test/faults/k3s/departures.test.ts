@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
-import { asRoot, journey, newLab, waitForHealthy } from '../../harness/journey.ts';
+import { bareLab, startCluster } from '../../harness/cluster/start.ts';
+import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingK3sPackage, publishK3s } from '../../harness/k3s/package.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { missingForFleet, Site } from '../../harness/release/site.ts';
@@ -22,7 +23,7 @@ const untilNodes = (server: Host, ...names: readonly string[]) =>
   );
 
 step('a renamed server has its new name in Kubernetes, and the data stays', async () => {
-  const lab = await newLab(3);
+  const lab = await startCluster(bareLab);
   [a, b, c] = [lab.host('node-a'), lab.host('node-b'), lab.host('node-c')];
   site = new Site(a.ip);
   publishK3s(site, lab.hosts);

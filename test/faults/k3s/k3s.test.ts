@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
+import { clusterctl } from '../../harness/cluster/agent-service.ts';
 import { connectByLan, documentedReachOf, reachOf, sockets } from '../../harness/cluster/documented-ports.ts';
+import { exec } from '../../harness/exec.ts';
 import {
   configure,
-  ctl,
-  done,
   etcdMembers,
   isReady,
   K3sCluster,
@@ -81,7 +81,7 @@ test('the ports of a server are reachable exactly as docs/security.md says', asy
 test('two more machines become agents, and Kubernetes lists all members as nodes', async () => {
   await Promise.all(['node-d', 'node-e'].map(name => cluster.add(name)));
   await untilRoles(first(), { server: 3, agent: 2 });
-  const { stdout } = await ctl(first(), ['members', '-o', 'json']);
+  const { stdout } = await clusterctl(first(), ['members', '-o', 'json']);
   const members = JSON.parse(stdout) as readonly {
     readonly name: string;
     readonly id: string;
@@ -98,7 +98,7 @@ test('two more machines become agents, and Kubernetes lists all members as nodes
     assert.equal(node.metadata.labels['clusteros.io/member'], id);
   }
   assert.equal(nodes.length, 5);
-  const operations = JSON.parse(await done(first(), ['operations', '-o', 'json'])) as readonly {
+  const operations = JSON.parse(await exec(first(), ['clusterctl', 'operations', '-o', 'json'])) as readonly {
     readonly outcome: string;
   }[];
   assert.ok(operations.every(({ outcome }) => outcome === 'done'));
@@ -139,7 +139,7 @@ test('k3s tokens do not appear in arguments, logs, member records, or files that
       'find /etc/rancher /var/lib/rancher /var/lib/clusteros /run/clusteros -type f -perm /077 -exec grep --files-with-matches --file /run/canaries {} +',
     );
     assert.equal(open.stdout, '', `other users can read a token on ${host.name}`);
-    const reports = await ctl(host, ['members', '-o', 'json']);
+    const reports = await clusterctl(host, ['members', '-o', 'json']);
     for (const canary of canaries) assert.ok(!reports.stdout.includes(canary));
     host.writeFile('/run/canaries', secret, { mode: 0o600 });
     const kept = await search('grep --recursive --files-with-matches --file /run/canaries /etc/rancher');
@@ -150,7 +150,7 @@ test('k3s tokens do not appear in arguments, logs, member records, or files that
 
 test('labels and taints follow the tags of a member', async () => {
   const server = await aServer();
-  await done(first(), ['member', 'tag', 'node-e', 'site=rack2']);
+  await exec(first(), ['clusterctl', 'member', 'tag', 'node-e', 'site=rack2']);
   await configure(first(), { taints: [{ tags: { site: 'rack2' }, key: 'site.example/far', value: 'yes' }] });
   const nodeE = async () => JSON.parse(await kubectl(server, ['get', 'node', 'node-e', '-o', 'json']));
   await waitFor(
@@ -168,7 +168,7 @@ test('labels and taints follow the tags of a member', async () => {
     })),
     [{ key: 'site.example/far', value: 'yes', effect: 'NoSchedule' }],
   );
-  await done(first(), ['member', 'tag', 'node-e', 'site-']);
+  await exec(first(), ['clusterctl', 'member', 'tag', 'node-e', 'site-']);
   await waitFor(async () => ((await nodeE()).spec.taints ?? []).length === 0, {
     what: 'the taint to be removed',
   });
@@ -176,7 +176,9 @@ test('labels and taints follow the tags of a member', async () => {
 
 test('`k3s kubeconfig` creates credentials that also work on an agent', async () => {
   const host = cluster.lab.host('node-e');
-  await done(host, ['k3s', 'kubeconfig', '--merge', '--ttl', '12h']);
+  await exec(host, ['clusterctl', 'k3s', 'kubeconfig', '--merge', '--ttl', '12h'], {
+    env: { HOME: '/root' },
+  });
   const env = { KUBECONFIG: '/root/.kube/config' };
   const { exitCode, stdout, stderr } = await host.run(['k3s', 'kubectl', 'get', 'nodes', '-o', 'name'], {
     env,
@@ -184,14 +186,14 @@ test('`k3s kubeconfig` creates credentials that also work on an agent', async ()
   assert.equal(exitCode, 0, stderr);
   assert.equal(stdout.trim().split('\n').length, 5);
   assert.match((await host.run(['stat', '-c', '%a', '/root/.kube/config'])).stdout, /^600$/m);
-  const again = await ctl(host, ['k3s', 'kubeconfig', '--ttl', '12h']);
+  const again = await clusterctl(host, ['k3s', 'kubeconfig', '--ttl', '12h']);
   assert.equal(again.exitCode, 0, again.stderr);
   assert.ok(again.stdout.includes('token: '));
 });
 
 test('a snapshot can be saved and listed', async () => {
-  await done(first(), ['k3s', 'snapshot', 'save', '--name', 'by-hand']);
-  const list = JSON.parse(await done(first(), ['k3s', 'snapshot', 'list', '-o', 'json']));
+  await exec(first(), ['clusterctl', 'k3s', 'snapshot', 'save', '--name', 'by-hand']);
+  const list = JSON.parse(await exec(first(), ['clusterctl', 'k3s', 'snapshot', 'list', '-o', 'json']));
   assert.equal(list.filter(({ name }: { readonly name: string }) => name.startsWith('by-hand')).length, 1);
 });
 
@@ -199,7 +201,7 @@ test('a Kubernetes server can only be removed after it has lost this role, and a
   const coordinator = (await aServer()).name;
   const leaving =
     ['node-a', 'node-b', 'node-c'].find(name => name !== coordinator && name !== 'node-a') ?? '';
-  const refused = await ctl(first(), ['member', 'remove', leaving, '--yes', '--force']);
+  const refused = await clusterctl(first(), ['member', 'remove', leaving, '--yes', '--force']);
   assert.notEqual(refused.exitCode, 0);
   assert.match(refused.stderr, /is a Kubernetes server: remove that role first/);
   await configure(first(), { roles: { [leaving]: 'none' } });
@@ -220,11 +222,11 @@ test('a Kubernetes server can only be removed after it has lost this role, and a
   assert.equal((await gone.run(['pgrep', '--count', 'k3s-'])).stdout.trim(), '0');
   const aside = await gone.run(['bash', '-c', 'ls -d /var/lib/rancher/k3s/server/db.before-*']);
   assert.equal(aside.exitCode, 0, 'the datastore was not kept');
-  await done(first(), ['member', 'remove', leaving, '--yes', '--force']);
+  await exec(first(), ['clusterctl', 'member', 'remove', leaving, '--yes', '--force']);
 });
 
 test('the number of servers can be reduced from three to one', async () => {
-  const before = JSON.parse(await done(first(), ['operations', '-o', 'json'])).length;
+  const before = JSON.parse(await exec(first(), ['clusterctl', 'operations', '-o', 'json'])).length;
   await configure(first(), { servers: 1 });
   await untilRoles(first(), { server: 1, agent: 3 });
   const coordinator = await aServer();
@@ -232,7 +234,7 @@ test('the number of servers can be reduced from three to one', async () => {
   // A role becomes ready shortly before the leader marks the operation as done.
   const operations = await waitFor(
     async () => {
-      const all = JSON.parse(await done(first(), ['operations', '-o', 'json'])) as readonly {
+      const all = JSON.parse(await exec(first(), ['clusterctl', 'operations', '-o', 'json'])) as readonly {
         readonly kind: string;
         readonly outcome: string;
       }[];

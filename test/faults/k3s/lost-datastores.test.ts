@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
+import { clusterctl } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import {
-  ctl,
-  done,
   K3sCluster,
   kubectl,
   membersWith,
@@ -14,7 +14,6 @@ import {
   untilWhole,
 } from '../../harness/k3s/k3s-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { shell } from '../../harness/lab/machine.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
@@ -35,7 +34,7 @@ async function untilAllWell(): Promise<void> {
 }
 
 /** Copies the saved snapshots back to the server. An operator would copy them from another machine. */
-const bringBack = () => shell(cluster.first, `mkdir -p ${folder} && cp ${elsewhere}/* ${folder}/`);
+const bringBack = () => exec(cluster.first, `mkdir -p ${folder} && cp ${elsewhere}/* ${folder}/`);
 
 test('three machines become three Kubernetes servers', async () => {
   await cluster.start(3);
@@ -43,15 +42,25 @@ test('three machines become three Kubernetes servers', async () => {
 });
 
 test('the server token can be replaced while Kubernetes is running', async () => {
-  await done(cluster.first, ['k3s', 'snapshot', 'save', '--name', 'former', '--server', 'node-a'], 120_000);
-  await shell(cluster.first, `mkdir ${elsewhere} && cp ${folder}/former-* ${elsewhere}/`);
+  await exec(
+    cluster.first,
+    ['clusterctl', 'k3s', 'snapshot', 'save', '--name', 'former', '--server', 'node-a'],
+    { timeoutMs: 120_000 },
+  );
+  await exec(cluster.first, `mkdir ${elsewhere} && cp ${folder}/former-* ${elsewhere}/`);
   const tokenOn = (host: Host) => host.readFile('/etc/rancher/k3s/clusteros-server.token').trim();
   const former = tokenOn(cluster.first);
   // The servers restart one at a time, which can take longer than the command's timeout.
-  const { exitCode, stderr } = await ctl(cluster.first, ['service', 'rotate-key', 'k3s', '--yes'], 60_000);
+  const { exitCode, stderr } = await clusterctl(
+    cluster.first,
+    ['service', 'rotate-key', 'k3s', '--yes'],
+    60_000,
+  );
   assert.ok(exitCode === 0 || exitCode === 6, stderr);
   const keyOf = async () =>
-    JSON.parse(await done(cluster.first, ['service', 'rotate-key', 'k3s', '--dry-run', '-o', 'json']));
+    JSON.parse(
+      await exec(cluster.first, ['clusterctl', 'service', 'rotate-key', 'k3s', '--dry-run', '-o', 'json']),
+    );
   await waitFor(async () => (await keyOf()).awaited.length === 0, {
     what: 'all servers to use the new token',
     timeoutMs: 600_000,
@@ -64,7 +73,7 @@ test('the server token can be replaced while Kubernetes is running', async () =>
   };
   assert.deepEqual([await accepts(former), await accepts(tokenOn(cluster.first))], ['401', '200']);
   // Restart k3s on all servers, because it compares its files with the datastore at each start.
-  for (const host of cluster.lab.hosts) await shell(host, 'pkill -KILL ^k3s-');
+  for (const host of cluster.lab.hosts) await exec(host, 'pkill -KILL ^k3s-');
   await waitFor(async () => (await partsOn(cluster.first)).some(({ state }) => state !== 'ready'), {
     what: 'the agents to notice that k3s was killed',
   });
@@ -73,34 +82,42 @@ test('the server token can be replaced while Kubernetes is running', async () =>
 
 test('after the loss of all datastores, Kubernetes can be restored from a snapshot', async () => {
   await kubectl(cluster.first, ['create', 'configmap', 'kept']);
-  await done(cluster.first, ['k3s', 'snapshot', 'save', '--name', 'safe', '--server', 'node-a'], 120_000);
-  await shell(cluster.first, `cp ${folder}/safe-* ${elsewhere}/`);
-  for (const host of cluster.lab.hosts) await shell(host, removal);
+  await exec(
+    cluster.first,
+    ['clusterctl', 'k3s', 'snapshot', 'save', '--name', 'safe', '--server', 'node-a'],
+    { timeoutMs: 120_000 },
+  );
+  await exec(cluster.first, `cp ${folder}/safe-* ${elsewhere}/`);
+  for (const host of cluster.lab.hosts) await exec(host, removal);
   await bringBack();
-  await done(cluster.first, ['k3s', 'recover', '--snapshot', 'safe', '--yes'], 600_000);
+  await exec(cluster.first, ['clusterctl', 'k3s', 'recover', '--snapshot', 'safe', '--yes'], {
+    timeoutMs: 600_000,
+  });
   await untilAllWell();
   await kubectl(cluster.first, ['get', 'configmap', 'kept']);
 });
 
 test('a snapshot that is older than the server token can be restored', async () => {
-  await done(cluster.first, ['k3s', 'recover', '--snapshot', 'former', '--yes'], 600_000);
+  await exec(cluster.first, ['clusterctl', 'k3s', 'recover', '--snapshot', 'former', '--yes'], {
+    timeoutMs: 600_000,
+  });
   await untilAllWell();
-  const { exitCode } = await ctl(cluster.first, ['service', 'rotate-key', 'k3s', '--dry-run']);
+  const { exitCode } = await clusterctl(cluster.first, ['service', 'rotate-key', 'k3s', '--dry-run']);
   assert.equal(exitCode, 0);
 });
 
 test('after "k3s forget", an old snapshot is rejected, and the new cluster keeps running', async () => {
-  for (const host of cluster.lab.hosts) await shell(host, removal);
+  for (const host of cluster.lab.hosts) await exec(host, removal);
   // Retry, because the agents keep reporting for a few seconds that their servers are ready.
-  await waitFor(async () => (await ctl(cluster.first, ['k3s', 'forget', '--yes'])).exitCode === 0, {
+  await waitFor(async () => (await clusterctl(cluster.first, ['k3s', 'forget', '--yes'])).exitCode === 0, {
     what: 'the agents to report that all datastores are lost',
     timeoutMs: 60_000,
   });
   await untilAllWell();
-  const { exitCode } = await ctl(cluster.first, ['status']);
+  const { exitCode } = await clusterctl(cluster.first, ['status']);
   assert.equal(exitCode, 0, '"clusterctl status" reports a problem after "k3s forget"');
   await bringBack();
-  const refused = await ctl(cluster.first, ['k3s', 'recover', '--snapshot', 'safe', '--yes'], 60_000);
+  const refused = await clusterctl(cluster.first, ['k3s', 'recover', '--snapshot', 'safe', '--yes'], 60_000);
   assert.match(refused.stderr, /belongs to another Kubernetes cluster/);
   assert.equal((await membersWith('server', cluster.first)).length, 3);
   await untilAllWell();

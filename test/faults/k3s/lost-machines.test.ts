@@ -3,15 +3,9 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
-import {
-  ctl,
-  done,
-  K3sCluster,
-  kubectl,
-  membersWith,
-  untilRoles,
-  untilWhole,
-} from '../../harness/k3s/k3s-cluster.ts';
+import { clusterctl } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
+import { K3sCluster, kubectl, membersWith, untilRoles, untilWhole } from '../../harness/k3s/k3s-cluster.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
@@ -33,7 +27,7 @@ test('the remaining machine recovers with its data, and the reinstalled machines
   const recovered = await left.run(recover, { timeoutMs: 60_000 });
   assert.equal(recovered.exitCode, 0, recovered.stderr);
   await cluster.restart(left.name);
-  await waitFor(async () => (await ctl(left, ['cluster', 'leader'])).exitCode === 0 || undefined, {
+  await waitFor(async () => (await clusterctl(left, ['cluster', 'leader'])).exitCode === 0 || undefined, {
     what: 'a leader',
     timeoutMs: 60_000,
   });
@@ -41,13 +35,13 @@ test('the remaining machine recovers with its data, and the reinstalled machines
   let plan = '';
   await waitFor(
     async () => {
-      const { exitCode, stdout, stderr } = await ctl(left, ['k3s', 'recover', '--dry-run']);
+      const { exitCode, stdout, stderr } = await clusterctl(left, ['k3s', 'recover', '--dry-run']);
       plan = `${stdout}${stderr}`;
       return exitCode === 0 || undefined;
     },
     { what: 'a datastore to recover from', timeoutMs: 90_000, explain: () => plan },
   );
-  await done(left, ['k3s', 'recover', '--yes'], 600_000);
+  await exec(left, ['clusterctl', 'k3s', 'recover', '--yes'], { timeoutMs: 600_000 });
   await waitFor(
     async () => (await kubectl(left, ['get', 'configmap', 'kept', '-o', 'name'])).includes('kept'),
     { what: 'the Kubernetes API to return the old data', timeoutMs: 300_000 },

@@ -5,11 +5,11 @@ import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { LogEnd } from '../../../src/integrations/k3s/datastore/etcd-log.ts';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import { joinToken, killK3s, startByHand, untilNodes } from '../../harness/k3s/k3s-by-hand.ts';
 import { startK3sLab } from '../../harness/k3s/k3s-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
-import { must } from '../../harness/lab/machine.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
@@ -23,7 +23,7 @@ let lab: Lab | undefined;
 after(() => lab?.stop());
 
 async function run(host: Host, argv: readonly string[]): Promise<string> {
-  return (await must(host, argv, { timeoutMs: 240_000 })).trim();
+  return (await exec(host, argv, { timeoutMs: 240_000 })).trim();
 }
 
 /**

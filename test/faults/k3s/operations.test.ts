@@ -1,9 +1,11 @@
 // Follows the Kubernetes tasks of docs/kubernetes.md on two machines with systemd, from a third machine with SSH.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { clusterctl, done, until } from '../../harness/cluster/agent-service.ts';
-import { allowSsh, startMembers } from '../../harness/cluster/systemd-cluster.ts';
+import { clusterctl, until } from '../../harness/cluster/agent-service.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
+import { allowSsh } from '../../harness/cluster/systemd-cluster.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
 import { buildFolder, labFolder } from '../../harness/k3s/build.ts';
@@ -48,10 +50,11 @@ async function untilReady(): Promise<void> {
   }, options);
 }
 
-const kubectl = (...args: readonly string[]) => done(server, ['k3s', 'kubectl', ...args], 60_000);
+const kubectl = (...args: readonly string[]) =>
+  exec(server, ['k3s', 'kubectl', ...args], { timeoutMs: 60_000 });
 
 test('add Kubernetes', async () => {
-  lab = await startMembers(3, 2);
+  lab = await startCluster({ hosts: 3, members: 2, runsCheckout: true });
   laptop = lab.host('node-c');
   const members = lab.hosts.slice(0, 2);
   await allowSsh(laptop, ...members);
@@ -59,7 +62,7 @@ test('add Kubernetes', async () => {
   labFolder();
   for (const host of members) {
     // k3s rejects a data folder on an overlay file system, such as the host's root.
-    await done(host, ['mount', '--mkdir', '-t', 'tmpfs', '-o', 'mode=0755', 'none', '/var/lib/rancher']);
+    await exec(host, ['mount', '--mkdir', '-t', 'tmpfs', '-o', 'mode=0755', 'none', '/var/lib/rancher']);
     must('cp', ['--archive', buildFolder(), host.outside('/opt/k3s')]);
     await guide.follow('Add Kubernetes', on(laptop), { values: { atlas: host.ip } });
   }

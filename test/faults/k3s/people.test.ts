@@ -5,8 +5,9 @@ import { after } from 'node:test';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { sharedPath } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { bareLab, startCluster } from '../../harness/cluster/start.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { asRoot, journey, newLab, waitForHealthy } from '../../harness/journey.ts';
+import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { helmProgram } from '../../harness/k3s/helm.ts';
 import { compiledK3sLauncher, missingK3sPackage, publishK3s } from '../../harness/k3s/package.ts';
 import {
@@ -45,7 +46,7 @@ let bob: Login;
 after(() => site?.stop());
 
 step('after "k3s enable", kubectl works in every login, and keeps her other clusters', async () => {
-  lab = await newLab(4);
+  lab = await startCluster({ ...bareLab, hosts: 4 });
   [a, laptop] = [lab.host('node-a'), lab.host('node-d')];
   [ada, bob] = [new Login(lab.host('node-b'), 'ada'), new Login(lab.host('node-c'), 'bob')];
   const members = lab.hosts.slice(0, 3);

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
+import { clusterctl } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import {
-  ctl,
-  done,
   isReady,
   K3sCluster,
   kubectl,
@@ -63,12 +63,14 @@ for (const [what, cut] of [
 test('a server that was off during a restore joins the restored cluster', async () => {
   const coordinator = await aCoordinator();
   const away = names.find(name => name !== coordinator.name && name !== 'node-a') ?? '';
-  await done(
+  await exec(
     cluster.first,
-    ['k3s', 'snapshot', 'save', '--name', 'then', '--server', coordinator.name],
-    120_000,
+    ['clusterctl', 'k3s', 'snapshot', 'save', '--name', 'then', '--server', coordinator.name],
+    { timeoutMs: 120_000 },
   );
-  const list = JSON.parse(await done(cluster.first, ['k3s', 'snapshot', 'list', '-o', 'json'])) as readonly {
+  const list = JSON.parse(
+    await exec(cluster.first, ['clusterctl', 'k3s', 'snapshot', 'list', '-o', 'json']),
+  ) as readonly {
     readonly name: string;
     readonly member: string;
   }[];
@@ -76,13 +78,15 @@ test('a server that was off during a restore joins the restored cluster', async 
   await kubectl(coordinator, ['create', 'configmap', 'after-the-snapshot']);
   await cluster.lab.powerOff(away);
   const on = ['--server', coordinator.name, '--yes'];
-  const unknown = await ctl(cluster.first, ['k3s', 'recover', '--snapshot', 'nothing', ...on]);
+  const unknown = await clusterctl(cluster.first, ['k3s', 'recover', '--snapshot', 'nothing', ...on]);
   assert.equal(unknown.exitCode, 5);
-  await waitFor(async () => (await ctl(cluster.first, ['members'])).stdout.includes('dead'), {
+  await waitFor(async () => (await clusterctl(cluster.first, ['members'])).stdout.includes('dead'), {
     what: `${away} to be marked dead`,
     timeoutMs: 60_000,
   });
-  await done(cluster.first, ['k3s', 'recover', '--snapshot', snapshot?.name ?? '', ...on], 600_000);
+  await exec(cluster.first, ['clusterctl', 'k3s', 'recover', '--snapshot', snapshot?.name ?? '', ...on], {
+    timeoutMs: 600_000,
+  });
   await cluster.boot(away);
   await untilAllWell();
   assert.ok(!(await has(coordinator, 'after-the-snapshot')), 'data from after the snapshot still exists');
@@ -107,12 +111,12 @@ test('after two of three servers lose their datastores, the remaining server rec
     ({ state }) => state !== 'ready',
     'to report that it is not ready',
   );
-  const plan = await ctl(cluster.first, ['k3s', 'recover', '--dry-run']);
+  const plan = await clusterctl(cluster.first, ['k3s', 'recover', '--dry-run']);
   assert.equal(plan.exitCode, 0, plan.stderr);
   assert.match(plan.stdout, new RegExp(`^${survivor} `));
-  const asked = await ctl(cluster.first, ['k3s', 'recover']);
+  const asked = await clusterctl(cluster.first, ['k3s', 'recover']);
   assert.equal(asked.exitCode, 2, 'the command did not ask for confirmation');
-  await done(cluster.first, ['k3s', 'recover', '--yes'], 600_000);
+  await exec(cluster.first, ['clusterctl', 'k3s', 'recover', '--yes'], { timeoutMs: 600_000 });
   await untilAllWell();
   assert.ok(await has(host, 'kept'));
   assert.ok((await nodesOn(host)).every(isReady));

@@ -3,9 +3,10 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
+import { clusterctl } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import {
   askEtcd,
-  ctl,
   etcdMembers,
   isReady,
   K3sCluster,
@@ -17,7 +18,6 @@ import {
   untilWhole,
 } from '../../harness/k3s/k3s-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { shell } from '../../harness/lab/machine.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
@@ -28,7 +28,7 @@ const cluster = new K3sCluster();
 after(() => cluster.stop());
 
 const having = (role: string) => membersWith(role, cluster.first);
-const run = (host: Host, script: string) => shell(host, script, { timeoutMs: 60_000 });
+const run = async (host: Host, script: string) => (await exec(host, ['bash', '-c', script])).trim();
 
 /** Returns a server that is neither the coordinator nor node-a, where the tests run clusterctl. */
 async function aServer(): Promise<string> {
@@ -42,7 +42,9 @@ async function untilAllWell(): Promise<void> {
 }
 
 async function idOf(name: string): Promise<string> {
-  const members = JSON.parse((await ctl(cluster.first, ['members', '-o', 'json'])).stdout) as readonly {
+  const members = JSON.parse(
+    (await clusterctl(cluster.first, ['members', '-o', 'json'])).stdout,
+  ) as readonly {
     readonly id: string;
     readonly name: string;
   }[];

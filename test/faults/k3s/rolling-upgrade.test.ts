@@ -2,9 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done } from '../../harness/cluster/agent-service.ts';
-import { shell } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
+import { exec } from '../../harness/exec.ts';
 import { waitForHealthy } from '../../harness/journey.ts';
 import { k3sVersion, olderK3sVersion } from '../../harness/k3s/build.ts';
 import { k3sLauncher, publishK3s } from '../../harness/k3s/package.ts';
@@ -29,11 +28,11 @@ test('three servers and an agent run the older release', async () => {
   const first = lab.host('node-a');
   agent = lab.host('node-d');
   publishK3s(site, lab.hosts, olderK3sVersion);
-  await done(first, ['clusterctl', 'k3s', 'enable'], longMs);
+  await exec(first, ['clusterctl', 'k3s', 'enable'], { timeoutMs: longMs });
   await waitForHealthy(first);
-  await shell(agent, 'systemctl start node-agent');
+  await exec(agent, 'systemctl start node-agent');
   await waitForHealthy(agent);
-  await shell(first, 'k3s kubectl create configmap before');
+  await exec(first, 'k3s kubectl create configmap before');
 });
 
 test('the servers are upgraded one at a time before the agent, and the API stays available', async t => {
@@ -43,7 +42,7 @@ test('the servers are upgraded one at a time before the agent, and the API stays
     'cd /var/lib/rancher/k3s/server/tls; sleep 1; curl -sfk -m 20 --cert client-admin.crt --key client-admin.key https://127.0.0.1:6443/api/v1/namespaces/default';
   const startMs = performance.now();
   let isOver = false;
-  const upgrade = done(agent, ['clusterctl', 'upgrade', '--yes'], longMs).finally(() => {
+  const upgrade = exec(agent, ['clusterctl', 'upgrade', '--yes'], { timeoutMs: longMs }).finally(() => {
     isOver = true;
   });
   const counts: number[] = [];
@@ -59,24 +58,26 @@ test('the servers are upgraded one at a time before the agent, and the API stays
   t.diagnostic(`${secondsSince(startMs)} s; servers that answered: ${counts.join('')}`);
   assert.equal(Math.min(...counts), 2);
   const times = await Promise.all(
-    lab.hosts.map(host => shell(host, "grep ' upgrade clusteros-k3s' /var/log/dpkg.log")),
+    lab.hosts.map(host => exec(host, "grep ' upgrade clusteros-k3s' /var/log/dpkg.log")),
   );
   assert.equal(times.toSorted().at(-1), times.at(-1));
   await untilOutput(lab.host('node-a'), 'k3s kubectl get nodes --no-headers', /( Ready .*v1\.35.*\n.*){4}/);
-  assert.match(await shell(agent, 'clusterctl k3s snapshot list'), /before-upgrade/);
+  assert.match(await exec(agent, 'clusterctl k3s snapshot list'), /before-upgrade/);
 });
 
 test('installing the old program and restoring the snapshot downgrades k3s', async () => {
   const first = lab.host('node-a');
-  await shell(first, 'k3s kubectl create configmap after');
+  await exec(first, 'k3s kubectl create configmap after');
   for (const host of lab.hosts)
     host.writeFile('/usr/bin/k3s', k3sLauncher(`/opt/${olderK3sVersion}/lab`), { mode: 0o755 });
-  await done(first, ['clusterctl', 'k3s', 'recover', '--snapshot', 'before-upgrade', '--yes'], longMs);
-  await shell(agent, 'systemctl kill --signal=KILL k3s-agent');
+  await exec(first, ['clusterctl', 'k3s', 'recover', '--snapshot', 'before-upgrade', '--yes'], {
+    timeoutMs: longMs,
+  });
+  await exec(agent, 'systemctl kill --signal=KILL k3s-agent');
   await untilOutput(first, `k3s kubectl get nodes | grep ' Ready ' | grep -cF ${olderK3sVersion}`, /^4$/m);
   await waitForHealthy(first);
   assert.equal(
-    await shell(first, 'k3s kubectl get configmaps before after --ignore-not-found -o name'),
+    await exec(first, 'k3s kubectl get configmaps before after --ignore-not-found -o name'),
     'configmap/before\n',
   );
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { attempt, secondsSince } from '../../harness/cluster/observe.ts';
-import { initLine, newStorageMachines } from '../../harness/cluster/replicated.ts';
+import { initLine, startCluster, storageMachines } from '../../harness/cluster/start.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingRealK3s, publishRealK3s, withoutElections } from '../../harness/k3s/package.ts';
@@ -26,7 +26,8 @@ after(() => site?.stop());
 
 /** The last machine is on the tailnet, but is no member. */
 async function startMachines(count: 1 | 3): Promise<void> {
-  lab = await newStorageMachines({
+  lab = await startCluster({
+    ...storageMachines,
     hosts: count + 1,
     diskGib: 24,
     ownKernels: { hosts: count, memoryMib: 4096 },

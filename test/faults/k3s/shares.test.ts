@@ -4,9 +4,9 @@ import { availableParallelism, totalmem } from 'node:os';
 import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { done, K3sCluster, kubectl, untilRoles } from '../../harness/k3s/k3s-cluster.ts';
-import { must } from '../../harness/lab/machine.ts';
+import { K3sCluster, kubectl, untilRoles } from '../../harness/k3s/k3s-cluster.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { jobText, submit, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -57,7 +57,7 @@ let job: string;
 test('a job has all the memory that it can get, so a large pod waits', async () => {
   await cluster.start(1, async ({ hosts }) => {
     for (const host of hosts)
-      await must(host, ['install', '-D', '/bin/true', '/usr/bin/nvidia-container-runtime']);
+      await exec(host, ['install', '-D', '/bin/true', '/usr/bin/nvidia-container-runtime']);
   });
   await untilRoles(cluster.first, { server: 1, agent: 0 });
   const { jobMib, podMib } = await waitFor(offers, { what: 'both offers', timeoutMs: 60_000 });
@@ -85,7 +85,7 @@ test('a larger share reaches the pods only after the job has ended', async () =>
   );
   await untilOffers(1024);
   assert.match(await jobText(cluster.first, job), /JobState=RUNNING/);
-  await must(cluster.first, ['scancel', job]);
+  await exec(cluster.first, ['scancel', job]);
   await untilOffers(8192);
   await untilKube('get pod big', /Running/);
   await untilKube('get pods -n kube-system', /nvidia-device-plugin.*Running/);
@@ -110,7 +110,7 @@ spec: { policyName: frozen-size, validationActions: [Deny] }
 test('the share returns to the jobs, and the offers never added up to more than the machine has', async t => {
   cluster.first.writeFile('/run/frozen-size.yaml', frozenSize);
   await kubectl(cluster.first, ['apply', '-f', '/run/frozen-size.yaml']);
-  await done(cluster.first, ['member', 'share', 'reset', '--tag', 'use=serving', '--yes']);
+  await exec(cluster.first, ['clusterctl', 'member', 'share', 'reset', '--tag', 'use=serving', '--yes']);
   for (const line of ['frozen-size.*denied', 'AddContainer.*default/big'])
     await untilOutput(cluster.first, `journalctl --unit=k3s | grep -c '${line}'`, /^[1-9]/);
   await untilKube('delete -f /run/frozen-size.yaml', /deleted/);

@@ -9,14 +9,13 @@ import type { Overview } from '../../../src/api/overview.ts';
 import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { controllerOf, labTree } from '../../harness/cluster/cluster.ts';
-import { installPackage } from '../../harness/cluster/installed-package.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
-import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { Lab } from '../../harness/lab/lab.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
 
 const step = journey(missingForBrowser());
 let [lab, a, browser, page] = [] as unknown as [Lab, Host, Browser, Page];
@@ -33,10 +32,8 @@ const open = (view: string) => page.goto(`http://127.0.0.1:7480/#/${view}`);
 let [array, failed] = ['', ''];
 
 step('six members run a week of work, and have 5,000 jobs', async () => {
-  lab = await Lab.start({ hosts: 6, tree: labTree() });
+  lab = await startCluster({ hosts: 6, members: 0, tree: labTree(), accounting: true });
   a = lab.host('node-a');
-  for (const host of lab.hosts) await untilBooted(host);
-  await installPackage(lab.hosts);
   for (const [at, host] of lab.hosts.entries()) {
     if (at === 1 || at === 2) await giveCards(host, [at === 1 ? cards.rtx3080 : cards.a6000]);
     await asRoot(host, 'systemctl enable --now node-agent');

@@ -6,13 +6,14 @@ import type { MemberRow } from '../../harness/agents/agent-host.ts';
 import {
   agentUnit,
   clusterctl,
-  done,
   installAgents,
   until as untilOn,
 } from '../../harness/cluster/agent-service.ts';
-import { allowSsh, control, startMembers } from '../../harness/cluster/systemd-cluster.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
+import { allowSsh, control } from '../../harness/cluster/systemd-cluster.ts';
 import { withoutSection } from '../../harness/configure.ts';
 import { exampleOf, type runBy } from '../../harness/documented-commands.ts';
+import { exec } from '../../harness/exec.ts';
 import { type FollowOptions, Guide, replaced, shellOn } from '../../harness/guide.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -61,10 +62,10 @@ const member = async (name: string) => (await members()).find(each => each.name 
 const untilMember = (name: string, state: string) =>
   until(`${name} to be ${state}`, async () => (await member(name))?.state === state);
 const untilHealthy = () => control(a, 'wait', '--for', 'healthy', '--timeout', '100s');
-const newKey = (file: string) => done(a, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', file]);
+const newKey = (file: string) => exec(a, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', file]);
 
 test('check the cluster', async () => {
-  lab = await startMembers(4, 3);
+  lab = await startCluster({ hosts: 4, members: 3, runsCheckout: true });
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
   await follow('clusterctl wait --for healthy --timeout 5m');
   await follow('node-agent doctor');
@@ -101,7 +102,7 @@ test('keep the configuration in git', async () => {
     await follow('Keep the configuration in git', { values: { editor }, mayExitWith: 6 }),
     /user gil is new/,
   );
-  await done(b, ['id', 'gil']);
+  await exec(b, ['id', 'gil']);
   await control(a, 'user', 'remove', 'gil', '--yes');
 });
 
@@ -138,10 +139,10 @@ test('move the SLURM controller', async () => {
 });
 
 test('release a job', async () => {
-  const ID = (await done(a, ['sbatch', '--parsable', '--hold', '-o', '/dev/null', '--wrap', 'true'])).trim();
+  const ID = (await exec(a, ['sbatch', '--parsable', '--hold', '-o', '/dev/null', '--wrap', 'true'])).trim();
   await follow('Release jobs after a failover', { values: { ID } });
   await until('the job to run', async () => {
-    return /JobState=COMPLETED/.test(await done(a, ['scontrol', 'show', 'job', ID]));
+    return /JobState=COMPLETED/.test(await exec(a, ['scontrol', 'show', 'job', ID]));
   });
 });
 
@@ -150,7 +151,7 @@ for (const [task, file] of [
   ['Replace the cluster key', '/etc/clusteros/cluster.key'],
 ] as const)
   test(task.toLowerCase(), async () => {
-    const hashOn = (host: Host) => done(host, ['sha256sum', file]);
+    const hashOn = (host: Host) => exec(host, ['sha256sum', file]);
     const former = await hashOn(a);
     await follow(task);
     assert.notEqual(await hashOn(a), former);
@@ -163,15 +164,15 @@ test('add a user, and share the home folders', async () => {
   await newKey('/root/new');
   assert.match(await follow('Add a user'), /user list\n.*\nada +20001/);
   assert.equal((await c.run(['id', 'ada'])).exitCode, 1);
-  await done(a, ['sh', '-c', 'cd /cluster/home/ada; echo from the local disk >notes; chown 20001 notes']);
+  await exec(a, ['sh', '-c', 'cd /cluster/home/ada; echo from the local disk >notes; chown 20001 notes']);
   const refusal = await clusterctl(a, ['user', 'add', 'ada']);
   assert.match(refusal.stderr, /If this is the earlier user ada, use --uid 20001/);
   await follow('Run jobs', { values: { 'user add ada': 'user add ada --uid 20001' } });
   assert.equal((await clusterctl(a, ['home', 'set', '/lustre/lab', '--yes'], 600_000)).exitCode, 0);
   await follow('Share the home folders');
-  await done(c, ['mountpoint', '/cluster']);
+  await exec(c, ['mountpoint', '/cluster']);
   assert.equal(
-    await done(c, ['runuser', '-u', 'ada', 'cat', '/cluster/home/ada/notes']),
+    await exec(c, ['runuser', '-u', 'ada', 'cat', '/cluster/home/ada/notes']),
     'from the local disk\n',
   );
 });
@@ -190,9 +191,9 @@ test('add a machine with a ticket', async () => {
   a.writeFile('/root/secret', `tskey-client-${'x'.repeat(20)}`, { mode: 0o600 });
   // The agent stops at once, because its cluster key has been replaced.
   await installAgents([d], [a]);
-  await done(d, ['systemctl', 'stop', agentUnit]);
+  await exec(d, ['systemctl', 'stop', agentUnit]);
   await follow('Add a machine', { values: { NEW: d.ip, ID: 'client', FILE: 'secret' } });
-  await done(d, ['systemctl', 'start', agentUnit]);
+  await exec(d, ['systemctl', 'start', agentUnit]);
   await control(a, 'wait', '--for', 'members=4', '--for', 'healthy', '--timeout', '100s');
 });
 

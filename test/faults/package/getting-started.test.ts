@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { ownArchitecture } from '../../../deploy/package/architectures.ts';
-import { done, until, untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { until, untilHealthy } from '../../harness/cluster/agent-service.ts';
 import { allowSsh, control, untilBooted } from '../../harness/cluster/systemd-cluster.ts';
 import { configureCommand } from '../../harness/configure.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -60,7 +61,7 @@ test('the installed package runs a cluster without Tailscale', async () => {
   await guide.follow('Install a package that you have built', onMember, {
     values: { init: 'init --no-tailscale' },
   });
-  assert.equal(await done(member, ['systemctl', 'is-enabled', 'node-agent']), 'enabled\n');
+  assert.equal(await exec(member, ['systemctl', 'is-enabled', 'node-agent']), 'enabled\n');
   await untilHealthy(member);
 });
 
@@ -75,7 +76,7 @@ test('a laptop can install the package, log in and forward the web page', async 
   await guide.follow('sudo apt-get install --no-install-recommends ./clusteros_VERSION_amd64.deb', onLaptop, {
     values,
   });
-  assert.equal(await done(laptop, ['clusterctl', '--version']), `${newer}\n`);
+  assert.equal(await exec(laptop, ['clusterctl', '--version']), `${newer}\n`);
   await allowSsh(laptop, member);
   const typing = (script: string) => onLaptop(`echo hostname | ${script}`);
   assert.match(await guide.follow('ssh root@NAME', typing, { values: { NAME: member.ip } }), /^node-a$/m);
@@ -90,7 +91,7 @@ test('a laptop can install the package, log in and forward the web page', async 
 });
 
 test('with accounting, sacctmgr can list runaway jobs', async () => {
-  await done(member, configureCommand('slurm', { accounting: { enabled: true } }, '--yes'));
+  await exec(member, configureCommand('slurm', { accounting: { enabled: true } }, '--yes'));
   await until(member, { what: 'slurmctld to register', timeoutMs: 90_000 }, async () => {
     return /\|6817$/m.test((await onMember('sacctmgr -nP show cluster format=cluster,controlport')).stdout);
   });
@@ -99,7 +100,7 @@ test('with accounting, sacctmgr can list runaway jobs', async () => {
 
 test('shared home folders can be switched off', async () => {
   await control(member, 'home', 'set', '/lustre/lab', '--yes');
-  await done(member, ['mountpoint', '/cluster']);
+  await exec(member, ['mountpoint', '/cluster']);
   await guide.follow('clusterctl home set none', onMember);
   await until(member, { what: '/cluster to be unmounted', timeoutMs: 60_000 }, async () => {
     return (await member.run(['mountpoint', '/cluster'])).exitCode !== 0;

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { atHome, user } from '../../harness/cluster/cluster.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { boot, newStorageMachines } from '../../harness/cluster/replicated.ts';
+import { boot } from '../../harness/cluster/replicated.ts';
+import { startCluster, storageMachines } from '../../harness/cluster/start.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -35,7 +36,7 @@ ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; install -D -o owner .ssh/id_e
 }
 
 step('the setup asks once, and the cluster is healthy', async () => {
-  lab = await newStorageMachines({ hosts: 3, ownKernels: { memoryMib: 3072 } });
+  lab = await startCluster({ ...storageMachines, hosts: 3, ownKernels: { memoryMib: 3072 } });
   [a, b, desktop] = lab.hosts as [Host, Host, Host];
   for (const host of [a, desktop]) await makeDesktop(host);
   a.writeFile('/root/key.pub', await asRoot(desktop, 'cat .ssh/id_ed25519.pub'));

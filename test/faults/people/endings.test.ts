@@ -1,10 +1,11 @@
 // Jobs end in every way, and their owner asks why. Another user tries to read what is not hers.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { controllerOf, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { controllerOf, untilSettled } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { type People, startLab } from '../../harness/cluster/people.ts';
 import { configureLine } from '../../harness/configure.ts';
+import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { journey } from '../../harness/journey.ts';
@@ -31,7 +32,7 @@ step(
     const { a, lab } = people;
     // Lab hosts have no cgroups, so SLURM measures the job and kills it. reports.test.ts has the state that the kernel's kill gives.
     const extra = '[JobAcctGatherParams=OverMemoryKill, MinJobAge=45]';
-    await shell(
+    await exec(
       a,
       configureLine(
         'slurm',
@@ -39,7 +40,7 @@ step(
         '--yes --timeout 3m',
       ),
     );
-    await shell(a, 'clusterctl user add bob --ssh-key /root/key.pub');
+    await exec(a, 'clusterctl user add bob --ssh-key /root/key.pub');
     await untilSettled(lab);
     const hog = 'python3 -c "import time; a = b\\"x\\" * 200_000_000; time.sleep(600)"';
     endings.set(
@@ -63,7 +64,7 @@ step(
       await submit('--array=1-3', 'echo task $SLURM_ARRAY_TASK_ID; test $SLURM_ARRAY_TASK_ID != 2'),
       /^Array \d+: (?=.*2 completed)(?=.*1 failed).*\nJob \d+_2 [^$]*task 2\n$/,
     );
-    for (const [who, cancel] of Object.entries({ ada, root: (script: string) => shell(a, script) })) {
+    for (const [who, cancel] of Object.entries({ ada, root: (script: string) => exec(a, script) })) {
       const id = await submit('--hold', 'true');
       await cancel(`scancel ${id}`);
       endings.set(id, new RegExp(`cancelled by ${who}\\.`));
@@ -98,7 +99,7 @@ step('only its owner and root see the output, and no link leads to another file'
   const { a } = people;
   const id = await submit('--wait -w node-a -o /var/tmp/out', 'echo my secret');
   assert.match(await ada(`clusterctl job show ${id}`), /my secret/);
-  assert.match(await shell(a, `clusterctl job show ${id}`), /my secret/);
+  assert.match(await exec(a, `clusterctl job show ${id}`), /my secret/);
   const anonymous = `curl -s -H 'Content-Type: application/json' -d '{"id": "${id}"}' 127.0.0.1:7480/api/job`;
   for (const script of [`clusterctl job show ${id}`, `clusterctl job show ${id} -o json`, anonymous]) {
     const text = await bob(script);
@@ -119,7 +120,7 @@ step('only its owner and root see the output, and no link leads to another file'
   for (const [trick, refusal] of Object.entries(tricks))
     for (const text of [
       await bob(`${trick}; clusterctl job show ${own}`),
-      await shell(a, `clusterctl job show ${own}`),
+      await exec(a, `clusterctl job show ${own}`),
     ]) {
       assert.match(text, refusal, trick);
       assert.doesNotMatch(text, /my secret|root:/);

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
-import { shell } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { giveUv, type People, startLab } from '../../harness/cluster/people.ts';
+import { exec } from '../../harness/exec.ts';
 import { containerHeading, firstJobs } from '../../harness/first-jobs.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
@@ -22,7 +22,7 @@ const untilIdle = () => untilOutput(people.a, 'squeue -h', /^$/);
 step('two users have a project', async () => {
   people = await startLab({ prepare: async host => host.name === 'node-c' && giveCards(host, [cards.t4]) });
   await giveUv(people);
-  await shell(
+  await exec(
     people.a,
     'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --member ada bob',
   );
@@ -43,14 +43,14 @@ async function follow(script: string): Promise<string> {
   const typed = replaced(script, { atlas: a.ip, ID: last });
   if (script.includes('jupyter')) {
     const config = await ada('clusterctl workspace start 2>/dev/null');
-    await shell(outside, `echo '${config}' >>/root/.ssh/config; systemd-run ${typed}`);
+    await exec(outside, `echo '${config}' >>/root/.ssh/config; systemd-run ${typed}`);
     const ask = 'from urllib.request import urlopen; print(urlopen("http://localhost:8888/api").read())';
     return (
       (await untilOutput(outside, `python3 -c '${ask}'`, /"version"/)) +
       (await ada('clusterctl workspace stop'))
     );
   }
-  if (script.startsWith('ssh ')) return await shell(outside, `echo whoami | ${typed}`);
+  if (script.startsWith('ssh ')) return await exec(outside, `echo whoami | ${typed}`);
   return (await ada(typed)) + (await untilIdle());
 }
 
@@ -84,9 +84,9 @@ step('two people take turns in one project folder', async () => {
 step('a job from the terminal of a workspace runs as from a login', async () => {
   await ada('clusterctl workspace start --gpus 1');
   const job = `sbatch -Q -W -o inner --mem-per-cpu=100 --wrap 'srun hostname; printenv CUDA_VISIBLE_DEVICES || true'; cat inner`;
-  assert.match(await shell(people.outside, `ssh workspace.lab "${job}"`), /^node-.\n$/);
+  assert.match(await exec(people.outside, `ssh workspace.lab "${job}"`), /^node-.\n$/);
   const script = 'touch started; until [ -e stopped ]; do sleep 1; done; echo survived';
-  await shell(people.outside, `ssh workspace.lab "sbatch -w node-c -o outlives --wrap '${script}'"`);
+  await exec(people.outside, `ssh workspace.lab "sbatch -w node-c -o outlives --wrap '${script}'"`);
   await untilOutput(people.a, 'ls ~ada', /started/);
   await ada('clusterctl workspace stop');
   await untilOutput(people.a, 'squeue -h -o %j', /^wrap\n$/);

@@ -1,11 +1,12 @@
 // Job scripts from other clusters, run by ordinary users on three members. The containers are in faults/fleet/containers.test.ts.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { controllerOf, labTree, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { controllerOf, labTree, untilSettled } from '../../harness/cluster/cluster.ts';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
 import { giveUv, type People, startLab } from '../../harness/cluster/people.ts';
 import { wheelsOf, workflowPackages } from '../../harness/cluster/wheels.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { journey } from '../../harness/journey.ts';
@@ -28,7 +29,7 @@ step('a lab has uv, two users and a project', async () => {
   await giveUv(people);
   for (const names of [workflowPackages, ['huggingface_hub']])
     must('cp', ['-aT', wheelsOf(labTree(), names), people.outside.outside('/opt/wheels')]);
-  await shell(
+  await exec(
     people.a,
     'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --member ada bob',
   );
@@ -72,7 +73,7 @@ step("root's uv writes nothing in a user's project", async () => {
   );
   const script =
     'echo mine >/root/victim; cd ~ada/extras; uv --version >/dev/null; cat /root/victim; find . -user root';
-  assert.equal(await shell(people.a, script), 'mine\n');
+  assert.equal(await exec(people.a, script), 'mine\n');
 });
 
 step('a model in HF_HOME is found', async () => {
@@ -125,7 +126,7 @@ step("a job's /tmp and /dev/shm go with it, and its user's own settings stay", a
 });
 
 step('a link in the scratch folder does not become the /tmp of a job', async () => {
-  await shell(people.b, 'install -d -m 777 /root/open; touch /root/open/secret');
+  await exec(people.b, 'install -d -m 777 /root/open; touch /root/open/secret');
   const job = (await ada(`sbatch --parsable --hold -w node-b -o seen --wrap 'ls /tmp; echo ran'`)).trim();
   await people.ssh('ada', people.b, `ln -s /root/open /scratch/ada/.tmpdirs/${job}`);
   await ada(`scontrol release ${job}`);
@@ -139,7 +140,7 @@ step('a user goes from member to member without a key, and nobody else does', as
     'node-c\nnode-a\n',
   );
   assert.match(await ada(`${ssh} bob@node-c true || true`), /Permission denied/);
-  for (const host of [people.a, people.c]) await shell(host, 'useradd -m carol');
+  for (const host of [people.a, people.c]) await exec(host, 'useradd -m carol');
   const own = `${ssh} -o HostbasedAuthentication=yes -o EnableSSHKeysign=yes`;
   for (const command of [`runuser -u carol -- ${own} node-c true`, `${own} node-c true`])
     assert.match((await attempt(people.a, command)).text, /Permission denied/);
@@ -167,24 +168,24 @@ step(
       `touch outside; mkdir closed; cd ${project}; ln -s ~/outside ~/closed .; install -m 600 /dev/null private; install -m 4755 /bin/true tool`,
     );
     const modes = `stat -c %a ~ada/outside ~ada/closed ${project}/private ${project}/tool | xargs`;
-    const before = await shell(people.a, modes);
+    const before = await exec(people.a, modes);
     assert.match(await as('bob', 'clusterctl project repair vision'), /Shared 1 file .*Left out 1 /s);
-    assert.equal(await shell(people.a, modes), before.replace('4755', '775'));
+    assert.equal(await exec(people.a, modes), before.replace('4755', '775'));
     await ada('clusterctl project repair vision');
-    assert.match(await shell(people.a, modes), / 660 775/);
-    await shell(
+    assert.match(await exec(people.a, modes), / 660 775/);
+    await exec(
       people.a,
       `cd ${project}; install -d -m 755 data; install -m 644 /dev/null data/set; install -m 644 /dev/null rules`,
     );
     assert.match(await ada('clusterctl project repair vision'), /Left out 2 that belong to root/);
     assert.equal(
-      await shell(
+      await exec(
         people.a,
         `clusterctl project repair vision; cd ${project}; stat -c %a data data/set rules | xargs`,
       ),
       '2755 644 644\n',
     );
-    await shell(people.a, 'clusterctl user add eve --ssh-key /root/key.pub');
+    await exec(people.a, 'clusterctl user add eve --ssh-key /root/key.pub');
     assert.match(
       await as('eve', 'clusterctl project repair vision || echo $?'),
       /only the members of vision.*\n4\n$/s,

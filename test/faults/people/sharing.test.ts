@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
-import { controllerOf, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { controllerOf, missingForSoak, untilSettled } from '../../harness/cluster/cluster.ts';
 import { attempt, untilNode, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { giveUv, newProject, type People, sciencePackages, startLab } from '../../harness/cluster/people.ts';
 import { startWebhook } from '../../harness/cluster/webhook.ts';
 import { configureLine } from '../../harness/configure.ts';
+import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
@@ -45,12 +46,12 @@ test('a truncated key is refused, and a name with a dot gets its key from PuTTY 
     'cut -c-60 /root/key.pub >/root/cut.pub; clusterctl user add eve --ssh-key /root/cut.pub',
   );
   assert.match(cut.text, /cut\.pub has an incomplete/);
-  const key = await shell(
+  const key = await exec(
     outside,
     "ssh-keygen -q -t ecdsa -N '' -f /root/.ssh/id_ecdsa; ssh-keygen -e -f /root/.ssh/id_ecdsa",
   );
   a.writeFile('/root/bob.pub', Buffer.from(`\ufeff${key.replaceAll('\n', '\r\n')}`, 'utf16le'));
-  await shell(a, 'clusterctl user add bob.b --ssh-key /root/bob.pub');
+  await exec(a, 'clusterctl user add bob.b --ssh-key /root/bob.pub');
   assert.equal(await bob('whoami'), 'bob.b\n');
 });
 
@@ -64,7 +65,7 @@ test("a user's one job starts before the rest of another user's 5,000 tasks", as
   // Once the use is counted, her tasks also wait for his array.
   await bob("sbatch --array=1-9 -o /dev/null --wrap 'sleep 600'");
   await untilOutput(people.a, 'squeue -h -t PD --sort=-p -o %u', /^bob\.b/);
-  await shell(people.a, 'scancel -p main');
+  await exec(people.a, 'scancel -p main');
 });
 
 test('each job has its own /tmp, which is deleted without following links', async () => {
@@ -89,16 +90,16 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
   const output = await ada('clusterctl workspace start --gpus 1 --time 4h');
   t.diagnostic(output);
   const [config = '', host] = /^Host (\S+)\n( {2}.*\n)+/m.exec(output) ?? [];
-  await shell(outside, `echo '${config}' >>/root/.ssh/config`);
+  await exec(outside, `echo '${config}' >>/root/.ssh/config`);
   assert.match(
-    await shell(outside, `ssh ${host} 'echo $(hostname) $CLUSTEROS_WORKSPACE $CUDA_VISIBLE_DEVICES $TMPDIR'`),
+    await exec(outside, `ssh ${host} 'echo $(hostname) $CLUSTEROS_WORKSPACE $CUDA_VISIBLE_DEVICES $TMPDIR'`),
     /^node-c \d+ 0 \/tmp\n$/,
   );
-  await shell(
+  await exec(
     outside,
     `scp /etc/hostname ${host}:copied; ssh ${host} 'setsid sleep 600 </dev/null &>/dev/null &'`,
   );
-  await shell(
+  await exec(
     outside,
     `systemd-run ssh -L 8888:localhost:8888 ${host} 'cd project && uv run --with jupyter-server jupyter server'`,
   );
@@ -121,7 +122,7 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
   );
   await untilOutput(c, 'pgrep -a -u ada; ls /scratch/ada/.tmpdirs; squeue -h', /^$/);
   await ada('clusterctl workspace start --node node-b');
-  assert.equal(await shell(outside, `ssh ${host} hostname`), 'node-b\n');
+  assert.equal(await exec(outside, `ssh ${host} hostname`), 'node-b\n');
   await ada('clusterctl workspace stop');
 });
 
@@ -139,7 +140,7 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
   assert.equal(first.homeBytes, null, 'only replicated folders know their sizes');
   assert.match(await ada('sacct -XnP -o alloctres | grep gpu'), /billing=17,/);
   assert.match(await ada('sudo -n whoami; groups'), /^root\n.*vision/);
-  await shell(a, 'clusterctl user set ada --no-sudo --max-jobs 1');
+  await exec(a, 'clusterctl user set ada --no-sudo --max-jobs 1');
   assert.equal((await people.login('ada', a, 'sudo -n true')).exitCode, 1);
   await untilOutput(
     a,
@@ -168,14 +169,14 @@ test('the page shows disks, GPUs, failed jobs and the use of each person', async
     await page.goto(`http://127.0.0.1:7480/#/${view}`);
     await page.locator('main').filter({ hasText }).waitFor({ timeout: 180_000 });
   }
-  await shell(people.a, 'scancel -p main');
+  await exec(people.a, 'scancel -p main');
 });
 
 test('limits and waiting jobs survive a move of the controller', async () => {
   const { a, lab } = people;
   const array = (await ada("sbatch --parsable --array=1-2 -o /dev/null --wrap 'sleep 600'")).trim();
   await untilOutput(a, 'squeue -h -t R -o %K', /^1\n$/);
-  await shell(a, 'clusterctl service move slurm --timeout 2m');
+  await exec(a, 'clusterctl service move slurm --timeout 2m');
   await untilSettled(lab);
   assert.equal(await ada('squeue -h -t R -o %K'), '1\n');
   await ada(`scancel ${array}_1`);
@@ -186,7 +187,7 @@ test('limits and waiting jobs survive a move of the controller', async () => {
 test('a job runs under an account that the lab has given its user, and otherwise under her own', async () => {
   const accountOf = (user: typeof ada) => user('srun --account=grant printenv SLURM_JOB_ACCOUNT');
   // A change of the users spares the five minutes until the agent looks again.
-  await shell(
+  await exec(
     people.a,
     'sacctmgr -i add account grant; sacctmgr -i add user bob.b account=grant; clusterctl user set bob.b --shares 3',
   );
@@ -211,7 +212,7 @@ test('the lab can change how many jobs a user may have', async () => {
 test('a partition can have a number as its name', async () => {
   const settings =
     '{ accounting: { enabled: true }, partitions: [{ name: main, default: true }, { name: 2080 }] }';
-  await shell(people.a, configureLine('slurm', settings, '--yes --timeout 2m'));
+  await exec(people.a, configureLine('slurm', settings, '--yes --timeout 2m'));
   await untilOutput(people.a, 'sinfo -h -p 2080 -t idle -o %D', /^3/);
   await ada('srun -p 2080 true');
 });
@@ -225,13 +226,13 @@ test('a job that asks for mail gets a warning or a notification, and a lost lead
   assert.doesNotMatch(await ada(submit), /no mail/);
   await untilOutput(outside, 'cat /root/messages', /"job".*ada: .*train.*COMPLETED/);
   assert.doesNotMatch(
-    await shell(b, 'clusterctl backup export -; clusterctl events; journalctl -u node-agent'),
+    await exec(b, 'clusterctl backup export -; clusterctl events; journalctl -u node-agent'),
     /hidden-path/,
   );
   const leader = lab.host(JSON.parse(await ada('clusterctl cluster leader -o json')).name);
-  await shell(leader, 'systemctl stop node-agent');
+  await exec(leader, 'systemctl stop node-agent');
   await untilOutput(outside, 'cat /root/messages', new RegExp(`needs attention.*${leader.name}`));
-  await shell(leader, 'systemctl start node-agent');
+  await exec(leader, 'systemctl start node-agent');
   await untilSettled(lab);
   const all = await untilOutput(outside, 'cat /root/messages', /healthy again/);
   t.diagnostic(all);
@@ -250,9 +251,9 @@ test('a workstation takes no jobs while its owner is active, and a laptop gives 
   await guide.follow('Add a workstation or a laptop', shellOn(a, '/root'), { values: { atlas: host.name } });
   await untilNode(a, host.name, /drained .*its owner is using it/);
   await untilStatus(a, /HEALTHY.*its owner is using it/s);
-  await shell(host, 'rm /run/seated');
+  await exec(host, 'rm /run/seated');
   await untilNode(a, host.name, /^idle/);
-  await shell(a, `clusterctl member tag ${host.name} kind=laptop`);
+  await exec(a, `clusterctl member tag ${host.name} kind=laptop`);
   await untilOutput(
     a,
     'clusterctl service show slurm',
@@ -263,7 +264,7 @@ test('a workstation takes no jobs while its owner is active, and a laptop gives 
 
 test('a laptop takes no jobs on battery, is no spare voter, and can leave without an alarm', async () => {
   const { a, outside } = people;
-  await shell(
+  await exec(
     outside,
     `echo 'kind: laptop' >>/etc/clusteros/node.yaml
 mkdir -p /run/class/power_supply/BAT0; cp -a /sys/class/net /run/class; mount --bind /run/class /sys/class
@@ -271,6 +272,6 @@ echo Discharging >/sys/class/power_supply/BAT0/status; systemctl start node-agen
   );
   await untilNode(a, outside.name, /drained .*it runs on battery/);
   assert.match(await ada('clusterctl cluster voters'), /node-d +observer/);
-  await shell(outside, 'systemctl stop node-agent');
+  await exec(outside, 'systemctl stop node-agent');
   await untilStatus(a, /HEALTHY.*node-d is away/s);
 });

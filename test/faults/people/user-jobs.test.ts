@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { idForScancel } from '../../../src/integrations/slurm/controller/workload.ts';
-import { done } from '../../harness/cluster/agent-service.ts';
-import { control, startMembers } from '../../harness/cluster/systemd-cluster.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
+import { control } from '../../harness/cluster/systemd-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForSystemd } from '../../harness/lab/requirements.ts';
@@ -39,11 +40,11 @@ ip link set decoy master docker0 up
 ip link set decoy-peer up
 ip address add 172.17.0.1/16 dev docker0
 ip link set docker0 up`;
-  await done(host, ['sh', '-ec', script]);
+  await exec(host, ['sh', '-ec', script]);
 }
 
 test('MPI programs can run on two members, even if both have the same address on a bridge like docker0', async () => {
-  lab = await startMembers(2, 2);
+  lab = await startCluster({ hosts: 2, members: 2, runsCheckout: true });
   for (const each of lab.hosts) await addDecoy(each);
   const a = lab.host('node-a');
   await control(a, 'home', 'set', '/lustre/lab', '--yes');

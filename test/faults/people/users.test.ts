@@ -1,8 +1,10 @@
 // Tests user management on three members with systemd: accounts, SSH logins, jobs, new members, and the removal of users and members.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done, installAgents, until } from '../../harness/cluster/agent-service.ts';
-import { control, startMembers } from '../../harness/cluster/systemd-cluster.ts';
+import { installAgents, until } from '../../harness/cluster/agent-service.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
+import { control } from '../../harness/cluster/systemd-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForSystemd } from '../../harness/lab/requirements.ts';
@@ -24,9 +26,9 @@ function ssh(from: Host, user: string, to: Host, ...argv: readonly string[]) {
 }
 
 test('a new user has the same UID on all members, and can log in with an SSH key', async () => {
-  lab = await startMembers(4, 3);
+  lab = await startCluster({ hosts: 4, members: 3, runsCheckout: true });
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
-  await done(a, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'ada@laptop', '-f', keyFile]);
+  await exec(a, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'ada@laptop', '-f', keyFile]);
   const text = await control(
     a,
     'user',
@@ -47,7 +49,7 @@ test('a new user has the same UID on all members, and can log in with an SSH key
       stderr,
     );
   }
-  assert.match(await done(a, ['getent', 'shadow', 'ada']), /^ada:\*:/, 'the user has a password');
+  assert.match(await exec(a, ['getent', 'shadow', 'ada']), /^ada:\*:/, 'the user has a password');
 });
 
 test('the user can run a job on all members', async () => {
@@ -65,12 +67,12 @@ test('a new member gets the existing users', async () => {
 });
 
 test('after a user is removed, the login and the processes are gone, but the home folder is kept', async () => {
-  await done(b, ['systemd-run', '--uid=ada', '--unit=busy', 'sleep', '1000']);
+  await exec(b, ['systemd-run', '--uid=ada', '--unit=busy', 'sleep', '1000']);
   await control(a, 'user', 'remove', 'ada', '--yes');
   assert.equal((await ssh(a, 'ada', b, 'true')).exitCode, 255);
   assert.equal((await b.run(['id', 'ada'])).exitCode, 1);
   assert.equal((await b.run(['pgrep', '--uid', '20000'])).exitCode, 1);
-  assert.equal(await done(b, ['stat', '-c', '%u', '/cluster/home/ada']), '20000\n');
+  assert.equal(await exec(b, ['stat', '-c', '%u', '/cluster/home/ada']), '20000\n');
   assert.match(
     await control(a, 'user', 'add', 'bea', '--ssh-key', `${keyFile}.pub`),
     /UID 20002/,
@@ -79,9 +81,9 @@ test('after a user is removed, the login and the processes are gone, but the hom
 });
 
 test('a member that is removed from the cluster loses the users of the cluster, but keeps its local users', async () => {
-  await done(d, ['useradd', 'own']);
+  await exec(d, ['useradd', 'own']);
   await control(a, 'member', 'remove', 'node-d', '--force', '--yes', '--no-rotate');
   await until(d, { what: 'bea to be deleted' }, async () => (await d.run(['id', 'bea'])).exitCode === 1);
-  assert.match(await done(d, ['id', 'own']), /own/);
+  assert.match(await exec(d, ['id', 'own']), /own/);
   assert.equal((await ssh(a, 'bea', d, 'true')).exitCode, 255);
 });

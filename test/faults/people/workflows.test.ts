@@ -1,12 +1,13 @@
 // Snakemake, submitit and dask run unmodified from the shared home, while the controller moves and while its machine loses power.
 import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
-import { controllerOf, labTree, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { controllerOf, labTree, untilSettled } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { type People, startLab } from '../../harness/cluster/people.ts';
 import { control, untilBooted } from '../../harness/cluster/systemd-cluster.ts';
 import { wheelsOf, workflowPackages } from '../../harness/cluster/wheels.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { journey } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { stateCopied } from '../../harness/slurm/slurm-queue.ts';
@@ -104,7 +105,7 @@ step('they finish while the controller moves, and neither sacct nor sbatch ever 
     );
     await Promise.all([
       submitting,
-      shell(login, `clusterctl service move slurm --to ${other.name} --timeout 2m`).finally(() =>
+      exec(login, `clusterctl service move slurm --to ${other.name} --timeout 2m`).finally(() =>
         ada('touch moved'),
       ),
     ]);
@@ -114,7 +115,7 @@ step('they finish while the controller moves, and neither sacct nor sbatch ever 
 step('they finish through a power cut of the controller, whose last dump lacks their jobs', async t => {
   const { lab } = people;
   await untilSettled(lab);
-  await shell(other, 'mount --bind /bin/false $(readlink -f /usr/bin/mariadb-dump)');
+  await exec(other, 'mount --bind /bin/false $(readlink -f /usr/bin/mariadb-dump)');
   await runThrough(t, 'cut', async () => {
     // slurm.md says what happens to a job that SLURM has not saved yet.
     const last = await ada("sbatch --parsable -J last-one -o /dev/null --mem=10 --wrap 'exit 3'");

@@ -5,8 +5,8 @@ import { after } from 'node:test';
 import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
 import { clusterctl, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
 import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
-import { shell } from '../../harness/cluster/cluster.ts';
 import { configureCommand } from '../../harness/configure.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
 import { stateCopied, submit, untilEndedOnce } from '../../harness/slurm/slurm-queue.ts';
@@ -57,7 +57,7 @@ async function runToItsEnd(script: string): Promise<string> {
 
 test('three hosts run SLURM without accounting', async () => {
   // Debian's own database hangs if it is stopped while it starts.
-  const stopTheirs = (host: Host) => shell(host, 'systemctl start mariadb; systemctl disable --now mariadb');
+  const stopTheirs = (host: Host) => exec(host, 'systemctl start mariadb; systemctl disable --now mariadb');
   await cluster.start(names.length, async ({ hosts }) => void (await Promise.all(hosts.map(stopTheirs))));
   const host = cluster.lab.host('node-a');
   await untilCluster(host, 130, 'members=3', 'healthy');

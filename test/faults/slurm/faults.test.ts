@@ -13,9 +13,9 @@ import {
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
 import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
-import { shell } from '../../harness/lab/machine.ts';
 import { compileShim, missingForShim } from '../../harness/lab/shim.ts';
 import {
   asUser,
@@ -188,14 +188,14 @@ async function aWorker(): Promise<string> {
 async function prepare(lab: Lab): Promise<void> {
   for (const name of workers) {
     const size = `size=${diskMegabytes}m,mode=755`;
-    await shell(lab.host(name), `mount -t tmpfs -o ${size} tmpfs ${stateFolder}`);
+    await exec(lab.host(name), `mount -t tmpfs -o ${size} tmpfs ${stateFolder}`);
   }
   for (const host of lab.hosts) {
-    await shell(host, `useradd --uid ${alice} --gid games alice`);
+    await exec(host, `useradd --uid ${alice} --gid games alice`);
     host.writeFile(clockShim, readFileSync(compiled?.shim ?? ''));
-    await shell(host, `systemctl set-environment LD_PRELOAD=${clockShim} CLOCK_AHEAD_FILE=${clockFile}`);
+    await exec(host, `systemctl set-environment LD_PRELOAD=${clockShim} CLOCK_AHEAD_FILE=${clockFile}`);
   }
-  await shell(
+  await exec(
     lab.host(withoutSlurm),
     'systemctl stop munge slurmd slurmctld; rm /usr/sbin/{munged,slurmctld,slurmd}',
   );
@@ -222,11 +222,11 @@ test('a munged with a wrong key is reported, and then gets the right key', async
 
 test('a clock that is ten minutes ahead is reported with the difference', async () => {
   const name = await aWorker();
-  await shell(hostOf(name), `echo 600 > ${clockFile}`);
+  await exec(hostOf(name), `echo 600 > ${clockFile}`);
   const { detail } = await untilSaid(name, 'worker', 'clock-skew');
   assert.match(detail, /^the clock on this machine is 10 min ahead of the clock on node-/);
   await jobRunsOn(others(name));
-  await shell(hostOf(name), `rm ${clockFile}`);
+  await exec(hostOf(name), `rm ${clockFile}`);
   await untilSaid(name, 'worker', 'ready');
   await allWell();
   await jobRunsOn(workers);
@@ -235,7 +235,7 @@ test('a clock that is ten minutes ahead is reported with the difference', async 
 test('a user with different UIDs on two machines is reported with both UIDs and machines', async () => {
   const controller = await holder();
   const [name = ''] = others(controller);
-  await shell(hostOf(name), `usermod --uid ${alice + 1} alice`);
+  await exec(hostOf(name), `usermod --uid ${alice + 1} alice`);
   const asAlice = ['setpriv', '--reuid', String(alice), '--regid', '60', '--clear-groups'];
   const sbatch = ['sbatch', '--parsable', '--mem', '10', '-D', '/tmp', '-o', '/dev/null'];
   const argv = [...asAlice, ...sbatch, '--wrap', 'sleep 1000'];
@@ -254,22 +254,22 @@ test('a user with different UIDs on two machines is reported with both UIDs and 
   const status = await observer().run(['clusterctl', 'status']);
   assert.equal(status.exitCode, 6, 'the exit code does not show that there is a warning');
   assert.match(status.stdout, /^slurm +warning +.*alice has/m);
-  await shell(hostOf(controller), `scancel ${stdout.trim()}`);
-  await shell(hostOf(name), `usermod --uid ${alice} alice`);
+  await exec(hostOf(controller), `scancel ${stdout.trim()}`);
+  await exec(hostOf(name), `usermod --uid ${alice} alice`);
   await jobRunsOn(workers);
 });
 
 test('a node that somebody has deleted from SLURM is registered again', async () => {
-  await shell(hostOf(await holder()), `scontrol delete nodename=${await aWorker()}`);
+  await exec(hostOf(await holder()), `scontrol delete nodename=${await aWorker()}`);
   await jobRunsOn(workers);
 });
 
 test('a slurmctld that was stopped with SIGSTOP is continued', async () => {
   const name = await holder();
-  await shell(hostOf(name), 'kill -STOP "$(cat /run/slurmctld/slurmctld.pid)"');
-  const pid = await shell(hostOf(name), 'pidof slurmctld');
+  await exec(hostOf(name), 'kill -STOP "$(cat /run/slurmctld/slurmctld.pid)"');
+  const pid = (await exec(hostOf(name), 'pidof slurmctld')).trim();
   await jobRunsOn(workers);
-  assert.equal(await shell(hostOf(name), 'pidof slurmctld'), pid);
+  assert.equal((await exec(hostOf(name), 'pidof slurmctld')).trim(), pid);
   await allWell();
 });
 
@@ -286,14 +286,14 @@ test('jobs that ended just before slurmctld crashed do not count as running for 
   endJob([worker], job);
   await ended.end();
   for (const id of [job, ended.id]) await untilJob(controller, id, /JobState=COMPLETED/);
-  await shell(controller, `kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"; rm ${pipe}`);
+  await exec(controller, `kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"; rm ${pipe}`);
   // slurmctld continues with the saved queue, in which the jobs are running.
   await untilSaid(controller.name, 'controller', 'ready');
   await untilJob(controller, job, /JobState=(?!RUNNING)/, 135_000);
   await untilJob(controller, ended.id, /JobState=CANCELLED/, 135_000);
   await untilJob(controller, continuing.id, /JobState=RUNNING/);
   await continuing.end();
-  await shell(controller, `scancel ${job}`);
+  await exec(controller, `scancel ${job}`);
   // The next test kills slurmctld again, which must not bring these jobs back.
   await untilJobEndsSaved(controller);
 });
@@ -307,7 +307,7 @@ test('if another program uses the port of slurmctld, the problem is reported, an
   const thief = await host.spawn([process.execPath, '--eval', take]);
   // If the program is still starting when slurmctld dies, the agent restarts slurmctld first.
   await waitFor(() => thief.stdout.includes('trying'), { what: 'the program to try the port' });
-  await shell(host, 'kill -9 "$(cat /run/slurmctld/slurmctld.pid)"');
+  await exec(host, 'kill -9 "$(cat /run/slurmctld/slurmctld.pid)"');
   await waitFor(() => thief.stdout.includes('taken'), { what: 'the port to be taken' });
   await untilReported(name, 'port-in-use');
   const next = await waitFor(
@@ -327,7 +327,7 @@ test('a full disk is reported, and another node continues with the saved queue',
   const name = await holder();
   const host = hostOf(name);
   // Cancel all previous jobs. If slurmctld is killed before it has saved the end of a job, the job can stay in the queue forever.
-  await shell(host, 'scancel --user games');
+  await exec(host, 'scancel --user games');
   const job = await submit(host, 'sleep 1000', '--mem', '10');
   await untilJob(host, job, /JobState=RUNNING/);
   await queueKept(host, job, 2);
@@ -337,8 +337,8 @@ test('a full disk is reported, and another node continues with the saved queue',
   await untilReported(name, 'state-disk-full');
   assert.notEqual(await holder(), name);
   await jobRunsOn(workers);
-  assert.match(await shell(host, `squeue --noheader --jobs ${job} --format %T`), /RUNNING|PENDING/);
-  await shell(host, `scancel ${job}; rm ${stateFolder}/filler`);
+  assert.match((await exec(host, `squeue --noheader --jobs ${job} --format %T`)).trim(), /RUNNING|PENDING/);
+  await exec(host, `scancel ${job}; rm ${stateFolder}/filler`);
   await allWell();
 });
 
@@ -365,9 +365,9 @@ test('a worker that restarts with a new address is still the same node', async (
   const ip = host.ip.replace('100.64.0.', '100.64.1.');
   await cluster.agentOn(name).stop();
   // Also send from the new address, because the firewalls no longer know the old one.
-  await shell(host, `ip address add ${ip}/10 dev eth0; ip route replace 100.64.0.0/10 dev eth0 src ${ip}`);
+  await exec(host, `ip address add ${ip}/10 dev eth0; ip route replace 100.64.0.0/10 dev eth0 src ${ip}`);
   for (const other of cluster.lab.hosts.filter(each => each !== host))
-    await shell(other, `ip neigh replace ${ip} lladdr ${host.port.mac} dev eth0 nud permanent`);
+    await exec(other, `ip neigh replace ${ip} lladdr ${host.port.mac} dev eth0 nud permanent`);
   await cluster.restart(name, { bind: `${ip}:7443` });
   await waitFor(async () => (await slurmSays(name)).includes(` NodeAddr=${ip} `), {
     timeoutMs: 60_000,

@@ -1,11 +1,12 @@
 // A workstation with Intel's fast and efficient cores. The kernel's files and slurmd's topology are stand-ins.
 import assert from 'node:assert/strict';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { newMachines, startCluster } from '../../harness/cluster/start.ts';
 import { hybridSysfs, hybridXml } from '../../harness/hybrid-processor.ts';
-import { asRoot, journey, newMachines, waitForHealthy } from '../../harness/journey.ts';
+import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 
 journey()('ClusterOS and SLURM count the same cores, and jobs get the fast ones', async () => {
-  const host = (await newMachines({ hosts: 1 })).host('node-a');
+  const host = (await startCluster({ ...newMachines, hosts: 1 })).host('node-a');
   for (const [path, text] of Object.entries(hybridSysfs)) host.writeFile(`/opt/cpu/${path}`, text);
   host.writeFile('/opt/cpuinfo', Array.from({ length: 20 }, (_, at) => `processor\t: ${at}\n\n`).join(''));
   host.writeFile('/opt/topology.xml', hybridXml);

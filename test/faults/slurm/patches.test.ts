@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { after } from 'node:test';
-import { asUser, missingForSoak, shell, startCluster, user } from '../../harness/cluster/cluster.ts';
+import { asUser, missingForSoak, user } from '../../harness/cluster/cluster.ts';
 import { installDeb } from '../../harness/cluster/installed-package.ts';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
 import { rebootingShell } from '../../harness/cluster/rebooting-shell.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide } from '../../harness/guide.ts';
 import { journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -35,15 +37,15 @@ async function startEcho(name: string) {
     );
   await untilOutput(login, `ls /tmp/${name}.in`, /^\/tmp/);
   await echo('started');
-  const job = (await shell(login, `squeue --noheader --name=${name} --format=%i`)).trim();
-  const stepd = (await shell(worker, `pgrep --full '^slurmstepd: .${job}[.]0'`)).trim();
-  const srunPid = (await shell(login, `pgrep --oldest --full '^srun --job-name=${name} '`)).trim();
+  const job = (await exec(login, `squeue --noheader --name=${name} --format=%i`)).trim();
+  const stepd = (await exec(worker, `pgrep --full '^slurmstepd: .${job}[.]0'`)).trim();
+  const srunPid = (await exec(login, `pgrep --oldest --full '^srun --job-name=${name} '`)).trim();
   return { echo, job, stepd, srun: srunPid };
 }
 
 /** The established TCP connections of a process. */
 async function connectionsOf(host: Host, pid: string) {
-  const table = await shell(host, 'ss --no-header --numeric --processes --tcp state established');
+  const table = await exec(host, 'ss --no-header --numeric --processes --tcp state established');
   const lines = table.matchAll(new RegExp(`\\S+:(\\d+) +\\S+:\\d+ .*pid=${pid},fd=(\\d+)`, 'g'));
   return [...lines].map(([, port, fd]) => ({ port, fd }));
 }
@@ -55,28 +57,28 @@ async function announceLongMessage(host: Host, pid: string, type: number): Promi
     '/root/send.py',
     readFileSync(new URL('../../harness/fixtures/long-io-header.py', import.meta.url)),
   );
-  await shell(host, `python3 /root/send.py ${pid} ${connections[0]?.fd} ${type}`);
+  await exec(host, `python3 /root/send.py ${pid} ${connections[0]?.fd} ${type}`);
 }
 
 step("doctor says that Debian's SLURM lacks the patches, until it is replaced", async () => {
   const slurm = await ownSlurmFile();
   const prepare = (host: Host) => (host.name === 'node-a' ? Promise.resolve() : installDeb(host, slurm));
-  lab = await startCluster({ accounting: false, packages: ownSlurmNeeds, prepare });
+  lab = await startCluster({ ...usualLab, accounting: false, packages: ownSlurmNeeds, prepare });
   [login, worker] = [lab.host('node-b'), lab.host('node-c')];
   const first = lab.host('node-a');
-  assert.match(await shell(first, 'clusterctl doctor'), /this SLURM lacks the security patches/);
+  assert.match(await exec(first, 'clusterctl doctor'), /this SLURM lacks the security patches/);
   copyFileSync(slurm, first.outside('/root/slurm.deb'));
   const values = { atlas: first.name, 'clusteros-slurm': '--yes ./slurm.deb' };
   await guide.follow('Replace the SLURM of the distribution', rebootingShell(lab, first), { values });
   guide.assertFinished();
   await waitForHealthy(first);
-  assert.doesNotMatch(await shell(first, 'clusterctl doctor'), /security patches|CVE/);
-  assert.equal(await shell(first, 'srun --nodes=3 hostname | sort | xargs'), 'node-a node-b node-c\n');
+  assert.doesNotMatch(await exec(first, 'clusterctl doctor'), /security patches|CVE/);
+  assert.equal(await exec(first, 'srun --nodes=3 hostname | sort | xargs'), 'node-a node-b node-c\n');
 });
 
 step('too long a message to slurmstepd ends only the connection of that step', async () => {
   const [victim, bystander] = [await startEcho('to-stepd'), await startEcho('bystander')];
-  const slurmd = await shell(worker, 'pgrep --exact slurmd');
+  const slurmd = await exec(worker, 'pgrep --exact slurmd');
   await announceLongMessage(login, victim.srun, stdin);
   await untilOutput(
     worker,
@@ -84,10 +86,10 @@ step('too long a message to slurmstepd ends only the connection of that step', a
     /Closing the I\/O connection: a message of 1025 bytes/,
   );
   await untilOutput(worker, `ss -Htnp state established | grep -c pid=${victim.stepd},`, /^0$/m);
-  await shell(worker, `kill -0 ${victim.stepd}`);
+  await exec(worker, `kill -0 ${victim.stepd}`);
   await bystander.echo('unharmed');
-  assert.equal(await shell(worker, 'pgrep --exact slurmd'), slurmd);
-  await shell(login, `scancel ${victim.job} ${bystander.job}`);
+  assert.equal(await exec(worker, 'pgrep --exact slurmd'), slurmd);
+  await exec(login, `scancel ${victim.job} ${bystander.job}`);
 });
 
 step('srun closes a connection on which too long a message is announced', async () => {
@@ -101,12 +103,12 @@ step("a stranger's connection with an absurd length does not end an srun", async
   const { srun, echo, job } = await startEcho('greeted');
   const [{ port } = {}] = await connectionsOf(login, srun);
   // cat ends when srun has closed the connection.
-  await shell(
+  await exec(
     login,
     `runuser -u nobody -- bash -c 'exec 3<>/dev/tcp/${login.ip}/${port}; printf "\\xff\\xff\\xff\\xff" >&3; cat <&3'`,
   );
   await echo('unharmed');
-  await shell(login, `scancel ${job}`);
+  await exec(login, `scancel ${job}`);
 });
 
 step('slurmd refuses a launch credential from another user than its owner', async () => {
@@ -123,6 +125,6 @@ step('slurmd refuses a launch credential from another user than its owner', asyn
   };
   await launchAs('root');
   const { text } = await launchAs(user);
-  assert.equal(await shell(worker, 'ls /root/by-*'), '/root/by-root\n');
+  assert.equal(await exec(worker, 'ls /root/by-*'), '/root/by-root\n');
   assert.match(text, /Invalid job credential/);
 });

@@ -6,8 +6,8 @@ import { after } from 'node:test';
 import { clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
 import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import { configureCommand } from '../../harness/configure.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { must } from '../../harness/lab/machine.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
 import { jobText, runAsUser, submit, untilEndedOnce, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -48,7 +48,7 @@ test('a job without a memory request leaves memory for other jobs', async () => 
   const one = await submit(holder, 'sleep 30', '-w', 'node-a', '-c', '1');
   const other = await submit(holder, 'sleep 30', '-w', 'node-a', '-c', '1');
   for (const job of [one, other]) await untilJob(holder, job, /JobState=RUNNING/, 20_000);
-  await must(holder, ['scancel', one, other]);
+  await exec(holder, ['scancel', one, other]);
 });
 
 test('a partition contains all machines with its tags, even after the tags have changed', async () => {
@@ -58,10 +58,10 @@ test('a partition contains all machines with its tags, even after the tags have 
   assert.equal(stdout, 'partition fast is new: machines with site=east, time limit 60, PriorityTier=10\n');
   const shown = ['sinfo', '--noheader', '--partition', 'fast', '--format', '%N %l'];
   await untilShown(holder, shown, /^node-b 1:00:00$/m);
-  assert.equal((await must(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim(), 'node-b');
+  assert.equal((await exec(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim(), 'node-b');
   await clusterctlText(holder, ['member', 'tag', 'node-a', 'site=east']);
   await untilShown(holder, shown, /^node-(\[a-b\]|a,node-b) 1:00:00$/m);
-  assert.equal((await must(holder, ['srun', '-p', 'fast', '-N2', '--mem=10', 'true'])).trim(), '');
+  assert.equal((await exec(holder, ['srun', '-p', 'fast', '-N2', '--mem=10', 'true'])).trim(), '');
 });
 
 test('settings that SLURM cannot use are rejected with the reason', async () => {
@@ -96,7 +96,7 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   const { exitCode, stderr } = await configure(settings, '--yes');
   assert.equal(exitCode, 6, stderr);
   assert.match(stderr, /The settings have been saved, but are not in use yet\.\n.*slurmctld rejected/);
-  assert.equal((await must(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
+  assert.equal((await exec(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
   const back = await configure({ partitions: [main, fast] }, '--yes');
   assert.equal(back.exitCode, 0, back.stderr);
 });
@@ -114,25 +114,25 @@ test('a partition with a running job is only removed after a confirmation', asyn
     dry.stdout,
     'partition fast is removed\nthis will terminate 1 job in partition fast, which is being removed\n',
   );
-  await must(holder, ['scancel', job]);
+  await exec(holder, ['scancel', job]);
   await waitFor(async () => !/JobState=(RUNNING|COMPLETING)/.test(await jobText(holder, job)), {
     timeoutMs: 30_000,
     what: 'the job to end',
   });
   assert.equal((await configure({ partitions: [main] }, '--yes')).exitCode, 0);
-  assert.doesNotMatch(await must(holder, ['sinfo', '--noheader', '--format', '%P']), /fast/);
+  assert.doesNotMatch(await exec(holder, ['sinfo', '--noheader', '--format', '%P']), /fast/);
 });
 
 test('local settings of a machine are used and preserved', async () => {
   const own = '# mine\nKillWait=17\n';
   holder.writeFile('/etc/slurm/local.conf', own);
   await untilShown(holder, ['scontrol', 'show', 'config'], /^KillWait +=? *17 sec/m);
-  assert.equal(await must(holder, ['cat', '/etc/slurm/local.conf']), own);
+  assert.equal(await exec(holder, ['cat', '/etc/slurm/local.conf']), own);
 });
 
 test('the job that ran during all changes was not restarted', async () => {
   assert.match(await jobText(holder, long), /JobState=RUNNING .*Restarts=0/);
-  await must(holder, ['scancel', long]);
+  await exec(holder, ['scancel', long]);
   const short = await submit(holder, 'true', '--mem', '10');
   await untilEndedOnce(holder, short);
   assert.equal((await runAsUser(holder, ['srun', '--mem', '10', 'echo', 'fine'])).stdout, 'fine\n');

@@ -1,9 +1,11 @@
 // The complete product at two sites that are 40 ms apart, and that nobody has tagged.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { asUser, missingForSoak, shell, startCluster } from '../../harness/cluster/cluster.ts';
+import { asUser, missingForSoak } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { startCluster, twoSitesLab } from '../../harness/cluster/start.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import { journey } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -23,7 +25,7 @@ async function placeOf(options: string) {
 const oneSite = /^(ae|[bcd]+)$/;
 
 step('the members find the two sites', async t => {
-  lab = await startCluster({ hasTwoSites: true });
+  lab = await startCluster(twoSitesLab);
   a = lab.host('node-a');
   await untilOutput(a, 'clusterctl status', /site\d has node-a and node-e/);
   const status = await control(a, 'status');
@@ -51,16 +53,16 @@ step('a job on several nodes stays within one site', async () => {
 });
 
 step('it waits for a site, although idle nodes at different sites could take it', async () => {
-  const sbatch = (options: string) => shell(a, `sbatch --parsable --mem=10 -D /tmp -o /dev/null ${options}`);
+  const sbatch = (options: string) => exec(a, `sbatch --parsable --mem=10 -D /tmp -o /dev/null ${options}`);
   const blocker = await sbatch('--exclusive -w node-a,node-b,node-c --wrap "sleep 600"');
   await untilOutput(a, 'squeue -h -o %T', /RUNNING/);
   const waiting = (await sbatch('-N2 --wrap "sleep 600"')).trim();
   await untilOutput(a, `squeue -h -j ${waiting} -o '%T %r'`, /PENDING Resources/);
-  await shell(a, `scontrol hold ${waiting}`);
+  await exec(a, `scontrol hold ${waiting}`);
   assert.equal((await placeOf('-N2 -C any_site -t 1')).nodes, 'de');
-  await shell(a, `scontrol release ${waiting}; scancel ${blocker}`);
+  await exec(a, `scontrol release ${waiting}; scancel ${blocker}`);
   await untilOutput(a, `squeue -h -j ${waiting} -o %T`, /RUNNING/);
-  await shell(a, `scancel ${waiting}`);
+  await exec(a, `scancel ${waiting}`);
 });
 
 step('a job that names its nodes, or that no site could hold, spans both', async () => {
@@ -79,7 +81,7 @@ step('a restart of the agents changes no site', async () => {
       .join('');
   const before = await sites();
   for (const name of ['node-e', 'node-d']) {
-    await shell(lab.host(name), 'systemctl restart node-agent');
+    await exec(lab.host(name), 'systemctl restart node-agent');
     assert.equal(await sites(), before);
   }
   await control(a, 'wait', '--for', 'healthy');

@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { done, until } from '../../harness/cluster/agent-service.ts';
+import { until } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
   controllerOf,
   controllerStarts,
   linesOf,
   missingForSoak,
-  shell,
-  startCluster,
   untilSettled,
 } from '../../harness/cluster/cluster.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
 import { configureLine } from '../../harness/configure.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { slowDisk } from '../../harness/soak/faults.ts';
@@ -25,12 +25,12 @@ let lab: Lab;
 after(() => lab?.stop());
 
 test('a worker that is cut off for three minutes gets no new jobs, and finishes its running jobs once', async () => {
-  lab = await startCluster();
+  lab = await startCluster(usualLab);
   const controller = await controllerOf(lab);
   const worker = lab.hosts.find(each => each !== controller) as Host;
   const starts = await controllerStarts(lab);
   // Three jobs need three CPUs on the worker.
-  await shell(
+  await exec(
     controller,
     configureLine(
       'slurm',
@@ -41,7 +41,7 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   const task = (name: string) =>
     `sh -c 'echo start ${name} >>/var/tmp/tasks; sleep 210; echo end ${name} >>/var/tmp/tasks'`;
   const submit = (options: string, command: string) =>
-    done(controller, asUser(`sbatch --mem=10 -o /dev/null ${options} --wrap "${command}"`));
+    exec(controller, asUser(`sbatch --mem=10 -o /dev/null ${options} --wrap "${command}"`));
   await submit(`-w ${worker.name}`, task('batch'));
   await submit('-N3', `srun ${task('wide')}`);
   const interactive = controller.run(asUser(`srun --mem=10 -w ${worker.name} ${task('srun')}`), {
@@ -51,13 +51,13 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   await until(controller, { what: 'the jobs to start' }, async () => (await tasks()).length === 5);
   await lab.isolate(worker.name);
   await sleep(180_000);
-  assert.equal(await shell(controller, `sinfo -h -n ${worker.name} -o %T | tr -d '*'`), 'draining\n');
+  assert.equal(await exec(controller, `sinfo -h -n ${worker.name} -o %T | tr -d '*'`), 'draining\n');
   await lab.heal();
   assert.equal((await interactive).exitCode, 0);
   await until(
     controller,
     { what: 'the jobs to end' },
-    async () => (await shell(controller, 'squeue -h')) === '',
+    async () => (await exec(controller, 'squeue -h')) === '',
   );
   const names = ['batch', 'srun', 'wide', 'wide', 'wide'];
   assert.deepEqual(
@@ -67,12 +67,12 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   await until(
     controller,
     { what: 'the records of the jobs' },
-    async () => (await shell(controller, 'sacct -u ada -X -D -n -P -o state')) === 'COMPLETED\n'.repeat(3),
+    async () => (await exec(controller, 'sacct -u ada -X -D -n -P -o state')) === 'COMPLETED\n'.repeat(3),
   );
   await untilSettled(lab);
   assert.equal(await controllerStarts(lab), starts + 1, 'only the new settings have restarted slurmctld');
   assert.equal(
-    await done(controller, asUser(`srun --mem=10 -w ${worker.name} ls -d /cluster/home/ada`)),
+    await exec(controller, asUser(`srun --mem=10 -w ${worker.name} ls -d /cluster/home/ada`)),
     '/cluster/home/ada\n',
   );
 });
@@ -90,7 +90,7 @@ test('voters that need two seconds per write elect a leader, and status names th
   const other = lab.hosts.find(each => each !== leader) as Host;
   for (const host of lab.hosts) await slowDisk(host, 2000);
   const sinceMs = performance.now();
-  await shell(leader, 'systemctl kill --signal=KILL --kill-whom=main node-agent');
+  await exec(leader, 'systemctl kill --signal=KILL --kill-whom=main node-agent');
   await until(
     other,
     { what: 'a new leader' },

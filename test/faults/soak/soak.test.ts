@@ -1,17 +1,17 @@
 // A short soak, and then the faults that do move the controller. long-faults.test.ts has the faults that last for minutes.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done, until } from '../../harness/cluster/agent-service.ts';
+import { until } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
   controllerOf,
   controllerStarts,
   missingForSoak,
-  shell,
-  startCluster,
   untilSettled,
 } from '../../harness/cluster/cluster.ts';
+import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { control, untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { queueKept } from '../../harness/slurm/slurm-queue.ts';
@@ -23,7 +23,9 @@ let lab: Lab;
 after(() => lab?.stop());
 
 const sbatch = async (host: Host, options: string) =>
-  (await done(host, asUser(`sbatch --parsable --mem=10 -o /dev/null ${options}`), 120_000)).trim();
+  (
+    await exec(host, asUser(`sbatch --parsable --mem=10 -o /dev/null ${options}`), { timeoutMs: 120_000 })
+  ).trim();
 const otherThan = (host: Host) => lab.hosts.find(each => each !== host) as Host;
 
 /** Resolves with the seconds from `sinceMs` until SLURM accepts a job on `host`. */
@@ -34,7 +36,7 @@ async function secondsUntilSbatch(host: Host, sinceMs: number): Promise<string> 
 }
 
 test('two minutes of faults cost no job', async t => {
-  lab = await startCluster();
+  lab = await startCluster(usualLab);
   const rows = await soak({ lab, hosts: lab.hosts, hasK3s: false }, 5, 2, line => t.diagnostic(line));
   t.diagnostic(tableOf(rows));
   // Times depend on this computer. `make soak` judges them, and scenario S17d does so in virtual time.
@@ -50,28 +52,28 @@ test('the daemons run in the slice of the control plane, and jobs do not', async
   const daemons = ['node-agent', 'munged', 'slurmctld', 'slurmdbd', 'mariadbd'];
   for (const name of daemons)
     assert.match(
-      await shell(host, `cat /proc/$(pidof -s ${name})/cgroup`),
+      await exec(host, `cat /proc/$(pidof -s ${name})/cgroup`),
       /^0::.*\/clusteros\.slice\//m,
       name,
     );
-  const job = await done(host, asUser('srun --mem=10 cat /proc/self/cgroup /proc/self/oom_score_adj'));
+  const job = await exec(host, asUser('srun --mem=10 cat /proc/self/cgroup /proc/self/oom_score_adj'));
   assert.doesNotMatch(job, /clusteros\.slice|^-\d+$/m);
-  const weights = await shell(host, 'systemctl show --value -p CPUWeight,IOWeight,MemoryMin clusteros.slice');
+  const weights = await exec(host, 'systemctl show --value -p CPUWeight,IOWeight,MemoryMin clusteros.slice');
   assert.equal(weights, `1000\n1000\n${512 * 2 ** 20}\n`);
 });
 
 test('a restart of the agent keeps slurmctld running, and a stop moves it', async t => {
   const host = await controllerOf(lab);
   const starts = await controllerStarts(lab);
-  await shell(host, 'systemctl restart node-agent');
+  await exec(host, 'systemctl restart node-agent');
   await untilSettled(lab);
   assert.equal(await controllerOf(lab, host), host);
   assert.equal(await controllerStarts(lab), starts);
   const sinceMs = performance.now();
-  await shell(host, 'systemctl stop node-agent');
+  await exec(host, 'systemctl stop node-agent');
   t.diagnostic(`sbatch works ${await secondsUntilSbatch(otherThan(host), sinceMs)} s after the stop began`);
   assert.notEqual(await controllerOf(lab, otherThan(host)), host);
-  await shell(host, 'systemctl start node-agent');
+  await exec(host, 'systemctl start node-agent');
   await untilSettled(lab);
 });
 
@@ -83,17 +85,17 @@ test('after a power cut, a user sees the job that only the former controller had
   await until(
     host,
     { what: 'the long job to start' },
-    async () => (await shell(host, `squeue -h -j ${long} -o %T`)) === 'RUNNING\n',
+    async () => (await exec(host, `squeue -h -j ${long} -o %T`)) === 'RUNNING\n',
   );
-  await shell(host, `scontrol update jobid=${twice} starttime=now+1hour; scontrol release ${twice}`);
+  await exec(host, `scontrol update jobid=${twice} starttime=now+1hour; scontrol release ${twice}`);
   await queueKept(host, long, 2, async (on, args) => JSON.parse(await control(on, ...args, '-o', 'json')));
   // From now on, the standbys get no copies. The forged lease stands in for the last two seconds of a real one.
   const forge = 'read -r _ token <$lease; echo 999999999999 $token >$lease.new; mv $lease.new $lease';
-  await shell(
+  await exec(
     host,
     `systemctl kill --signal=STOP --kill-whom=main node-agent; lease=/run/clusteros-slurmctld.lease; ${forge}`,
   );
-  await shell(
+  await exec(
     host,
     `scontrol update jobid=${twice} starttime=now; until [ -e /var/tmp/twice ]; do sleep 0.1; done`,
   );
@@ -103,13 +105,13 @@ test('after a power cut, a user sees the job that only the former controller had
   t.diagnostic(`sbatch works ${await secondsUntilSbatch(other, sinceMs)} s after the power cut`);
   assert.ok(Number(await sbatch(other, '--wrap true')) > Number(lost), 'no ID is used twice');
   assert.equal(
-    await shell(other, `squeue -h -j ${long} -o %T`),
+    await exec(other, `squeue -h -j ${long} -o %T`),
     'RUNNING\n',
     'a silent machine keeps its jobs',
   );
   await lab.powerOn(host.name);
   await untilBooted(host);
-  const recovered = () => done(other, asUser('clusterctl service recovered-jobs'));
+  const recovered = () => exec(other, asUser('clusterctl service recovered-jobs'));
   const expected = [
     new RegExp(`^${lost} +\\d+ +ada +precious`, 'm'),
     new RegExp(`^${twice} +${twice} +ada .*may have run twice`, 'm'),
@@ -119,7 +121,7 @@ test('after a power cut, a user sees the job that only the former controller had
     return expected.every(line => line.test(list));
   });
   await until(other, { what: 'the rebooted machine to give up its job' }, async () =>
-    /Restarts=1/.test(await shell(other, `scontrol show job ${long}`)),
+    /Restarts=1/.test(await exec(other, `scontrol show job ${long}`)),
   );
   await untilSettled(lab);
 });

@@ -1,8 +1,7 @@
 // The largest cluster that we promise, with homes and accounting. Nobody helps it after the first commands.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done } from '../../harness/cluster/agent-service.ts';
-import { asUser, controllerOf, missingForSoak, shell } from '../../harness/cluster/cluster.ts';
+import { asUser, controllerOf, missingForSoak } from '../../harness/cluster/cluster.ts';
 import {
   addServices,
   prepareMembers,
@@ -11,6 +10,7 @@ import {
   untilWorks,
 } from '../../harness/cluster/large-cluster.ts';
 import { secondsSince } from '../../harness/cluster/observe.ts';
+import { exec } from '../../harness/exec.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -32,7 +32,7 @@ test('thirty members form, and a job writes to the shared folders on all', async
   await addServices(first);
   await untilJobWrites(lab.hosts);
   t.diagnostic(`a job has written on all after ${secondsSince(sinceMs)} s`);
-  held = (await done(first, asUser('sbatch --parsable --hold --wrap true'))).trim();
+  held = (await exec(first, asUser('sbatch --parsable --hold --wrap true'))).trim();
   await untilHealthy(first);
 });
 
@@ -43,7 +43,7 @@ test("they lose the controller's machine, and keep the queue", async t => {
   await lab.powerOff(controller.name);
   await untilJobWrites(others);
   t.diagnostic(`a job has written on all others after ${secondsSince(sinceMs)} s`);
-  assert.equal(await shell(others[0] as Host, `squeue -h -j ${held} -o %u`), 'ada\n');
+  assert.equal(await exec(others[0] as Host, `squeue -h -j ${held} -o %u`), 'ada\n');
 });
 
 test('they return from a power cut of all', async t => {
@@ -54,7 +54,7 @@ test('they return from a power cut of all', async t => {
   await untilJobWrites(lab.hosts);
   t.diagnostic(`a job has written on all after ${secondsSince(sinceMs)} s`);
   await untilHealthy(first);
-  t.diagnostic(await shell(first, 'clusterctl status'));
-  assert.equal(await shell(first, `squeue -h -j ${held} -o %u`), 'ada\n');
-  assert.equal(await shell(first, 'ls /cluster/home/ada | grep -c ^node-'), '30\n');
+  t.diagnostic(await exec(first, 'clusterctl status'));
+  assert.equal(await exec(first, `squeue -h -j ${held} -o %u`), 'ada\n');
+  assert.equal(await exec(first, 'ls /cluster/home/ada | grep -c ^node-'), '30\n');
 });

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { stringify } from 'yaml';
+import { exec } from '../exec.ts';
 import { answerTimeoutMs, clusterTimeoutMs, runTimeoutMs } from '../image/limits.ts';
 import { programsPath } from '../image/programs-disk.ts';
 import type { Machine } from '../lab/machine.ts';
@@ -66,10 +67,10 @@ async function installAgent(
   await machine.writeFile(files.clusterKey, clusterKey, { mode: 0o600 });
   await machine.writeFile(files.unit, unitText);
   await machine.writeFile(files.program, programText);
-  await done(machine, ['systemctl', 'daemon-reload']);
-  await done(machine, ['systemctl', 'enable', agentUnit]);
+  await exec(machine, ['systemctl', 'daemon-reload']);
+  await exec(machine, ['systemctl', 'enable', agentUnit]);
   // Do not wait until the agent has started. Node can crash on an emulated processor, and systemd then restarts it.
-  await done(machine, ['systemctl', 'start', '--no-block', agentUnit]);
+  await exec(machine, ['systemctl', 'start', '--no-block', agentUnit]);
 }
 
 /**
@@ -112,17 +113,6 @@ export async function clusterctl(machine: ServiceMachine, args: readonly string[
 }
 
 /** Runs a command that must succeed. Resolves with its output. */
-export async function done(
-  machine: ServiceMachine,
-  argv: readonly string[],
-  timeoutMs?: number,
-): Promise<string> {
-  const result = await machine.run(argv, timeoutMs === undefined ? {} : { timeoutMs });
-  if (result.exitCode === 0) return result.stdout;
-  throw new Error(
-    `"${argv.join(' ')}" failed on ${machine.name} with exit code ${result.exitCode}\n${result.stdout}${result.stderr}`,
-  );
-}
 
 async function agentLog(machine: ServiceMachine): Promise<string> {
   const argv = ['journalctl', '--unit', agentUnit, '--lines', '20', '--output', 'cat', '--no-pager'];

@@ -1,6 +1,7 @@
 // What the agent on a host with systemd uses, according to the kernel, so that looking costs the agent nothing.
+
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
-import { shell } from './cluster.ts';
 
 const group = '/sys/fs/cgroup/clusteros.slice/node-agent.service';
 
@@ -18,7 +19,7 @@ export interface AgentSize {
 
 /** @throws Error if the agent is not running */
 export async function sizeOfAgent(host: Host): Promise<AgentSize> {
-  const status = await shell(
+  const status = await exec(
     host,
     'cd /proc/$(systemctl show --property=MainPID --value node-agent); cat status; echo Open: $(ls fd | wc -l)',
   );

@@ -1,19 +1,18 @@
-// A cluster as a lab would have it: three machines with systemd, the built package, shared homes, accounting and an ordinary user.
+// What the tests ask of a cluster that start.ts has started, and of its user.
 
 import { readFileSync } from 'node:fs';
 import type { MemberRow } from '../agents/agent-host.ts';
+import { exec } from '../exec.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
-import { Lab } from '../lab/lab.ts';
+import type { Lab } from '../lab/lab.ts';
 import { missingForSystemd } from '../lab/requirements.ts';
 import { compileShim, missingForShim } from '../lab/shim.ts';
 import { missingForPackage } from '../package/requirements.ts';
-import { explainFailure } from '../post-mortem.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
-import { done, untilHealthy } from './agent-service.ts';
-import { installPackage } from './installed-package.ts';
-import { control, untilBooted } from './systemd-cluster.ts';
+import { untilHealthy } from './agent-service.ts';
+import { control } from './systemd-cluster.ts';
 
 export const user = 'ada';
 
@@ -22,22 +21,8 @@ export const sharedPath = '/lustre/lab';
 
 export const missingForSoak = () => missingForSystemd() ?? missingForPackage() ?? missingForShim();
 
-export const shell = (host: Host, script: string) => done(host, ['bash', '-ec', script], 120_000);
-
 /** The command that runs a script as the user. */
 export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', '-c', `cd /tmp; ${script}`];
-
-export interface ClusterOptions {
-  /** Number of additional machines, which get the package but do not start their agents. */
-  readonly spares?: number;
-  /** Makes it five members, of which node-a and node-e are 40 ms away from the others. Not with `spares`. */
-  readonly hasTwoSites?: boolean;
-  readonly accounting?: boolean;
-  /** Additional Debian packages. */
-  readonly packages?: readonly string[];
-  /** Runs on each machine before its agent starts. */
-  readonly prepare?: (host: Host) => Promise<unknown>;
-}
 
 /** Makes programs that start from now on wait in fsync for as many milliseconds as /run/slow-disk says. */
 export function preloadSlowDisk(hosts: readonly Host[]): void {
@@ -47,32 +32,6 @@ export function preloadSlowDisk(hosts: readonly Host[]): void {
     host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
   }
   remove();
-}
-
-export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
-  const { spares = 0, accounting = true, packages = [], prepare, hasTwoSites } = options;
-  const members = hasTwoSites ? 5 : 3;
-  const lab = await Lab.start({ hosts: members + spares, tree: debianTree('trixie', packages) });
-  try {
-    const [first] = lab.hosts as [Host];
-    for (const host of lab.hosts) await untilBooted(host);
-    preloadSlowDisk(lab.hosts);
-    if (hasTwoSites) await lab.separate([first, lab.host('node-e')], 40);
-    await installPackage(lab.hosts, accounting);
-    for (const host of lab.hosts) await prepare?.(host);
-    for (const host of lab.hosts.slice(0, members))
-      await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
-    for (const host of lab.hosts.slice(0, hasTwoSites ? members : 1)) await untilHealthy(host);
-    await control(first, 'home', 'set', sharedPath, '--yes');
-    await shell(first, "ssh-keygen -q -t ed25519 -N '' -f /root/key");
-    await control(first, 'user', 'add', user, '--ssh-key', '/root/key.pub');
-    await untilSettled(lab);
-    return lab;
-  } catch (error) {
-    await explainFailure();
-    await lab.stop();
-    throw error;
-  }
 }
 
 /** Waits until the first three machines are healthy. */
@@ -113,4 +72,5 @@ export const loginPackages =
 export const labTree = () => debianTree('trixie', loginPackages);
 
 /** Runs a script as the user in the home folder, and resolves with its output. */
-export const atHome = (host: Host, script: string) => done(host, asUser(`set -e; cd; ${script}`), 600_000);
+export const atHome = (host: Host, script: string) =>
+  exec(host, asUser(`set -e; cd; ${script}`), { timeoutMs: 600_000 });

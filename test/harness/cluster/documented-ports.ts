@@ -1,8 +1,8 @@
 // Reads the table of ports in docs/security.md, and probes ports from other hosts, so that tests can compare the two.
 import { readFileSync } from 'node:fs';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { runOutside } from '../lab/network.ts';
-import { done } from './agent-service.ts';
 
 /** Whether a port is reachable from the LAN, from a tailnet device that is not a member, and from a member, such as `no no yes`. */
 export type Reach = string;
@@ -51,7 +51,7 @@ export async function openPorts(
   address: string,
   ports: readonly string[],
 ): Promise<readonly string[]> {
-  return (await done(from, sockets('probe', address, ...ports))).split(/\s+/).filter(Boolean);
+  return (await exec(from, sockets('probe', address, ...ports))).split(/\s+/).filter(Boolean);
 }
 
 export interface Origins {
@@ -81,7 +81,7 @@ export async function reachOf(
 export async function listeningPorts(
   host: Host,
 ): Promise<readonly { readonly port: string; readonly isLocal: boolean }[]> {
-  const lines = (await done(host, ['ss', '-Hlntu'])).trim().split('\n');
+  const lines = (await exec(host, ['ss', '-Hlntu'])).trim().split('\n');
   return lines.map(line => {
     const [protocol, , , , address = ''] = line.split(/ +/);
     const port = `${protocol === 'udp' ? 'udp/' : ''}${address.split(':').at(-1)}`;

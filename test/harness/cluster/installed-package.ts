@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { copyFileSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { buildPackages } from '../package/packages.ts';
-import { done } from './agent-service.ts';
 
 let built = process.env.CLUSTEROS_TEST_PACKAGE;
 
@@ -24,7 +24,7 @@ export function packageFile(): string {
 
 export async function installDeb(host: Host, deb = packageFile()): Promise<void> {
   copyFileSync(deb, host.outside('/root/clusteros.deb'));
-  await done(host, ['apt-get', 'install', '--yes', '/root/clusteros.deb'], 300_000);
+  await exec(host, ['apt-get', 'install', '--yes', '/root/clusteros.deb'], { timeoutMs: 300_000 });
 }
 
 /** Returns a function that gives a host the key and the settings of one new cluster. */

@@ -1,36 +1,30 @@
 // Brings up a cluster of many members from the built package, in the two phases that bench/cluster measures.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { configureLine } from '../configure.ts';
-import { debianTree } from '../lab/debian-tree.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
-import { Lab } from '../lab/lab.ts';
+import type { Lab } from '../lab/lab.ts';
 import { waitFor } from '../wait-for.ts';
-import { done } from './agent-service.ts';
 import { asUser, user } from './cluster.ts';
-import { installPackage } from './installed-package.ts';
-import { untilBooted } from './systemd-cluster.ts';
+import { startCluster } from './start.ts';
 
 const phaseTimeoutMs = 20 * 60_000;
 
 /** Boots hosts that have the package and the settings of one cluster without accounting. Their agents do not run yet. */
 export async function prepareMembers(count: number): Promise<Lab> {
-  const lab = await Lab.start({ hosts: count, tree: debianTree('trixie') });
-  try {
-    for (const host of lab.hosts) await untilBooted(host);
+  const lab = await startCluster({
+    hosts: count,
+    members: 0,
     // The image does not start Debian's own database either. It hangs if it is stopped while it starts.
-    await onAll(lab.hosts, 'systemctl start mariadb; systemctl disable --now mariadb');
-    await installPackage(lab.hosts, false);
-    await onAll(lab.hosts, 'systemctl enable node-agent');
-    await onAll(lab.hosts.slice(0, 1), "ssh-keygen -q -t ed25519 -N '' -f /root/key");
-    return lab;
-  } catch (error) {
-    await lab.stop();
-    throw error;
-  }
+    beforeInstall: hosts => onAll(hosts, 'systemctl start mariadb; systemctl disable --now mariadb'),
+    prepare: host => exec(host, 'systemctl enable node-agent'),
+  });
+  await exec(lab.host('node-a'), "ssh-keygen -q -t ed25519 -N '' -f /root/key");
+  return lab;
 }
 
 export const onAll = (hosts: readonly Host[], script: string) =>
-  Promise.all(hosts.map(host => done(host, ['bash', '-ec', script], phaseTimeoutMs)));
+  Promise.all(hosts.map(host => exec(host, ['bash', '-ec', script], { timeoutMs: phaseTimeoutMs })));
 
 /** Repeats a command until it succeeds. The pause keeps the waiting from slowing down what it waits for. */
 export async function untilWorks(host: Host, what: string, argv: readonly string[]): Promise<void> {

@@ -1,8 +1,8 @@
 // What the health tests ask a cluster.
 import assert from 'node:assert/strict';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { waitFor } from '../wait-for.ts';
-import { done } from './agent-service.ts';
 import { asUser, user } from './cluster.ts';
 
 /** Runs a script, and resolves with its exit code and all its output. */
@@ -37,7 +37,10 @@ let jobs = 0;
 export async function runJobOn(host: Host): Promise<void> {
   const file = `/cluster/home/${user}/job-${++jobs}`;
   const sbatch = `sbatch --wait --mem=10 -w ${host.name} -D /cluster/home/${user} --wrap 'hostname >${file}' >/dev/null`;
-  assert.equal(await done(host, asUser(`${sbatch} && cat ${file}`), 240_000), `${host.name}\n`);
+  assert.equal(
+    await exec(host, asUser(`${sbatch} && cat ${file}`), { timeoutMs: 240_000 }),
+    `${host.name}\n`,
+  );
 }
 
 export const secondsSince = (startMs: number) => ((performance.now() - startMs) / 1000).toFixed(0);

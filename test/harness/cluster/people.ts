@@ -5,15 +5,17 @@ import { ownArchitecture } from '../../../deploy/package/architectures.ts';
 import { downloadUv } from '../../../deploy/package/uv.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { must } from '../command.ts';
+import { exec } from '../exec.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
-import { atHome, type ClusterOptions, loginPackages, shell, startCluster } from './cluster.ts';
+import { atHome, loginPackages } from './cluster.ts';
+import { type ClusterOptions, startCluster, usualLab } from './start.ts';
 import { wheelsOf } from './wheels.ts';
 
 export async function startLab(options: ClusterOptions = {}) {
-  const lab = await startCluster({ spares: 1, packages: loginPackages, ...options });
+  const lab = await startCluster({ ...usualLab, hosts: 4, packages: loginPackages, ...options });
   const [a, b, c, outside] = lab.hosts as [Host, Host, Host, Host];
-  outside.writeFile('/root/.ssh/id_ed25519', await shell(a, 'cat /root/key'), { mode: 0o600 });
+  outside.writeFile('/root/.ssh/id_ed25519', await exec(a, 'cat /root/key'), { mode: 0o600 });
   outside.writeFile('/root/.ssh/config', 'StrictHostKeyChecking accept-new\nBatchMode yes\nLogLevel ERROR\n');
   /** Runs a script in an SSH login from the laptop. Resolves with its exit code and all its output. */
   const login = async (user: string, host: Host, script: string) => {
@@ -40,7 +42,7 @@ export const sciencePackages = ['numpy', 'scipy', 'pandas'];
 export async function giveUv({ a, b, c, outside }: People): Promise<void> {
   for (const names of [[...sciencePackages, 'jupyter', 'tzdata', 'six==1.17.0'], ['six==1.16.0']])
     must('cp', ['-aT', wheelsOf(debianTree('trixie', loginPackages), names), outside.outside('/opt/wheels')]);
-  await shell(outside, 'systemd-run python3 -m http.server -d /opt/wheels 8000');
+  await exec(outside, 'systemd-run python3 -m http.server -d /opt/wheels 8000');
   for (const host of [a, b, c]) {
     copyFileSync(join(await downloadUv(ownArchitecture, cacheFolder), 'uv'), host.outside('/usr/bin/uv'));
     host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${outside.ip}:8000/"]\n`);
@@ -62,7 +64,7 @@ export const homeListing = (host: Host) =>
 
 /** Leaves on a home what a killed sshfs does: a mount of its owner, whose daemon is gone. */
 export const leaveFuseMount = (host: Host, name: string) =>
-  shell(
+  exec(
     host,
     // mount(8) fails afterwards, because root cannot look at the mount.
     `python3 -c 'import ctypes, os, sys; sys.exit(ctypes.CDLL(None).mount(b"sshfs", os.fsencode(sys.argv[1]), b"fuse", 0, sys.argv[2].encode()))' \\

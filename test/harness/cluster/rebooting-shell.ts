@@ -1,8 +1,9 @@
 // Runs documented commands that include `reboot`, which a lab host cannot do by itself.
+
+import { exec } from '../exec.ts';
 import { type Shell, shellOn } from '../guide.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
-import { shell } from './cluster.ts';
 import { untilOutput } from './observe.ts';
 
 export const rebootingShell =
@@ -10,7 +11,7 @@ export const rebootingShell =
   async line => {
     if (line !== 'reboot')
       return await shellOn(host, '/root')(`export DEBIAN_FRONTEND=noninteractive; ${line}`);
-    await shell(host, 'sync');
+    await exec(host, 'sync');
     await lab.powerOff(host.name);
     await lab.powerOn(host.name);
     await untilOutput(host, 'clusterctl wait --for leader && echo up', /^up/m);

@@ -1,50 +1,24 @@
 // Machines with kernels of their own, which store the shared folders themselves.
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
-import { asRoot, joinCluster, newMachines, waitForHealthy } from '../journey.ts';
+import { exec } from '../exec.ts';
+import { asRoot, waitForHealthy } from '../journey.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
-import type { Lab, LabOptions } from '../lab/lab.ts';
+import type { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
 import { ControlServer } from '../tailnet/control-server.ts';
 import { buildTools, tailscalePackage, toolsFolder } from '../tailnet/tools.ts';
 import { waitFor } from '../wait-for.ts';
-import { asUser, atHome, shell, user } from './cluster.ts';
+import { asUser, atHome, user } from './cluster.ts';
+import { startCluster, storageMachines } from './start.ts';
 import { untilBooted } from './systemd-cluster.ts';
 
-export const initLine = 'clusterctl init --no-tailscale --no-accounting --no-mpi';
-
-/** Boots machines that have the package, and the test programs in /opt. */
-export async function newStorageMachines(options: LabOptions): Promise<Lab> {
-  const lab = await newMachines({ ownKernels: {}, ...options });
-  for (const host of lab.hosts) {
-    for (const name of ['checkpointer.py', 'knock.py', 'racing-writer.py', 'synced-writer.py'])
-      host.writeFile(`/opt/${name}`, readFileSync(new URL(`../fixtures/${name}`, import.meta.url)));
-    // A real machine has had its packages for longer than a few seconds.
-    await shell(host, 'sync --file-system /');
-  }
-  return lab;
-}
-
-/** Makes a cluster with a user. The first machine serves, and the second has the other copy. */
-export async function formCluster([first, ...others]: readonly Host[]): Promise<void> {
-  assert.ok(first);
-  await asRoot(first, `${initLine}; clusterctl user add ${user}`);
-  for (const host of others) await joinCluster(host, first);
-  await waitForHealthy(first);
-}
-
-/** Boots machines with little memory, and makes a cluster of them. */
-export async function newStorageCluster(hosts = 3): Promise<Lab> {
-  const lab = await newStorageMachines({ hosts, ownKernels: { memoryMib: 1536 } });
-  await formCluster(lab.hosts);
-  return lab;
-}
-
-/** Like {@link newStorageCluster}, over a real tailnet. The lab has one more host, with the control server. */
+/** Like `storageLab`, over a real tailnet. The lab has one more host, with the control server. */
 export async function newTailnetCluster(count: number, memoryMib = 1536): Promise<Lab> {
   buildTools();
-  const lab = await newStorageMachines({
+  const lab = await startCluster({
+    ...storageMachines,
     hosts: count + 1,
     wire: groundWire,
     ownKernels: { hosts: count, memoryMib },
@@ -72,7 +46,7 @@ export async function newTailnetCluster(count: number, memoryMib = 1536): Promis
 /** What the kernels of three members do now. */
 export function rolesIn(lab: Lab): Promise<Record<'server' | 'standby' | 'client', Host>> {
   const look = async () => {
-    const states = await Promise.all(lab.hosts.map(host => shell(host, 'cat /proc/drbd')));
+    const states = await Promise.all(lab.hosts.map(host => exec(host, 'cat /proc/drbd')));
     const [server, standby] = [/ro:Primary/, /ro:Secondary/].map(role =>
       lab.hosts.find((_, at) => role.test(states[at] ?? '')),
     );
@@ -84,14 +58,14 @@ export function rolesIn(lab: Lab): Promise<Record<'server' | 'standby' | 'client
 
 /** Drops DRBD's packets on this machine, until it boots. */
 export const blockReplication = (host: Host) =>
-  shell(
+  exec(
     host,
     "nft 'table ip test { chain in { type filter hook input priority 0; tcp dport 650-651 drop; tcp sport 650-651 drop; }; }'",
   );
 
 /** The names of the server and of the standby, as `asked` knows them. */
 export async function copiesOn(asked: Host): Promise<readonly string[]> {
-  const { parts } = JSON.parse(await shell(asked, 'clusterctl service show home -o json')) as {
+  const { parts } = JSON.parse(await exec(asked, 'clusterctl service show home -o json')) as {
     parts: readonly Record<'member' | 'role' | 'state', string>[];
   };
   const ready = parts.filter(({ state }) => state === 'ready');
@@ -108,7 +82,7 @@ export async function boot(lab: Lab, ...hosts: readonly Host[]): Promise<void> {
 /** Returns the path of a new, empty block device. */
 export const newDisk = async (host: Host, size: string) =>
   (
-    await shell(host, `truncate --size=${size} /second.img; losetup --direct-io=on --find --show /second.img`)
+    await exec(host, `truncate --size=${size} /second.img; losetup --direct-io=on --find --show /second.img`)
   ).trim();
 
 /** A user's program that holds a lock, and syncs one record after another (fixtures/synced-writer.py). */

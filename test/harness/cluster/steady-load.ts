@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { exec } from '../exec.ts';
 import { waitForHealthy } from '../journey.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
-import { done } from './agent-service.ts';
-import { asUser, linesOf, shell } from './cluster.ts';
+import { asUser, linesOf } from './cluster.ts';
 import { untilOutput } from './observe.ts';
 
 const folder = '/var/tmp/load';
@@ -50,17 +50,17 @@ export async function restartHalted(
 
 export async function startLoad(lab: Lab, login: Host): Promise<void> {
   for (const host of lab.hosts) {
-    await shell(host, `install -d -o ada ${folder}`);
+    await exec(host, `install -d -o ada ${folder}`);
     for (const [name, text] of Object.entries(scripts))
       host.writeFile(`${folder}/${name}`, `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   }
   for (const name of ['submit', 'write'])
-    await shell(login, `systemd-run --quiet --unit=${name} --uid=ada ${folder}/${name}`);
+    await exec(login, `systemd-run --quiet --unit=${name} --uid=ada ${folder}/${name}`);
 }
 
 /** Ends the load, and checks that every job ran once and every write arrived. Resolves with a summary. */
 export async function checkLoad(lab: Lab, login: Host): Promise<string> {
-  await shell(
+  await exec(
     login,
     `touch ${folder}/end; while systemctl is-active --quiet submit write; do sleep 0.2; done`,
   );
@@ -69,7 +69,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
   const acknowledged = (await linesOf([login], `${folder}/acknowledged`)).sort();
   const ran = await linesOf(lab.hosts, `${folder}/ran`);
   assert.equal(new Set(ran).size, ran.length, 'a job ran twice');
-  const results = (await done(login, asUser('cat /cluster/home/ada/job*'))).split('\n');
+  const results = (await exec(login, asUser('cat /cluster/home/ada/job*'))).split('\n');
   assert.deepEqual(
     acknowledged.filter(name => !results.includes(name)),
     [],
@@ -80,7 +80,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
     await untilOutput(
       host,
       'md5sum </cluster/home/ada/log',
-      new RegExp(await shell(login, `md5sum <${folder}/written`)),
+      new RegExp(await exec(login, `md5sum <${folder}/written`)),
     );
   return `${acknowledged.length} jobs and ${written.split('\n').length - 1} synced writes`;
 }

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import type { MemberRow } from '../agents/agent-host.ts';
+import { exec } from '../exec.ts';
 import { programsPath } from '../image/programs-disk.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
@@ -11,7 +12,7 @@ import { explainFailure } from '../post-mortem.ts';
 import { trust, turnsOf } from '../slurm/port-watch.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
-import { agentUnit, clusterctl, done, installAgents, until, untilHealthy } from './agent-service.ts';
+import { agentUnit, clusterctl, until, untilHealthy } from './agent-service.ts';
 import { installPackage } from './installed-package.ts';
 
 export const faults = ['kill', 'hang', 'stop'] as const;
@@ -55,7 +56,7 @@ export class SystemdCluster {
     try {
       await Promise.all(lab.hosts.map(untilBooted));
       await installPackage(cluster.#members, false);
-      for (const each of cluster.#members) await done(each, ['systemctl', 'start', agentUnit]);
+      for (const each of cluster.#members) await exec(each, ['systemctl', 'start', agentUnit]);
       cluster.#turns.push((await cluster.#settled()).ip);
     } catch (error) {
       await explainFailure();
@@ -67,16 +68,16 @@ export class SystemdCluster {
 
   /** Starts submitting jobs, and recording which hosts accept connections to slurmctld. */
   async beginLoad(): Promise<void> {
-    for (const each of this.#members) await done(each, ['install', '-m', '666', '/dev/null', files.ran]);
+    for (const each of this.#members) await exec(each, ['install', '-m', '666', '/dev/null', files.ran]);
     await trust(this.#first, this.#bystander);
     const ips = this.#members.map(({ ip }) => ip).join(' ');
     const asker = `${programsPath}/node_modules/.bin/node ${programsPath}/test/harness/fixtures/port-asker.ts`;
     const watch = `exec ${asker} ${slurmctldPort} ${ips} > ${files.served}`;
-    await done(this.#bystander, ['systemd-run', '--unit=watch', 'sh', '-c', watch]);
-    await done(this.#first, ['install', '-m', '666', '/dev/null', files.acknowledged]);
+    await exec(this.#bystander, ['systemd-run', '--unit=watch', 'sh', '-c', watch]);
+    await exec(this.#first, ['install', '-m', '666', '/dev/null', files.acknowledged]);
     // The script is in a file, because systemd would replace variables in the arguments.
     this.#first.writeFile(files.load, submitJobs);
-    await done(this.#first, ['systemd-run', '--unit=load', '--uid=games', 'bash', files.load]);
+    await exec(this.#first, ['systemd-run', '--unit=load', '--uid=games', 'bash', files.load]);
   }
 
   /** Causes the next fault on the controller's host, and waits until SLURM works again. Resolves with a description of the result. */
@@ -84,12 +85,12 @@ export class SystemdCluster {
     const fault = faults[this.#faults++ % faults.length] ?? 'kill';
     const former = await this.#settled();
     const [before] = await this.#controllers();
-    const agent = () => done(former, ['systemctl', 'show', '--value', '--property=InvocationID', agentUnit]);
+    const agent = () => exec(former, ['systemctl', 'show', '--value', '--property=InvocationID', agentUnit]);
     const agentBefore = await agent();
     const atMs = performance.now();
     const signal = `--signal=${fault === 'kill' ? 'KILL' : 'STOP'}`;
     const action = fault === 'stop' ? ['stop'] : ['kill', signal, '--kill-whom=main'];
-    await done(former, ['systemctl', ...action, agentUnit]);
+    await exec(former, ['systemctl', ...action, agentUnit]);
     const other = this.#members.find(each => each !== former) ?? this.#first;
     // systemd replaces a killed or hung agent in time, and the new agent adopts the paused slurmctld.
     const isServing = async () => {
@@ -100,7 +101,7 @@ export class SystemdCluster {
     };
     await until(former, { what: 'SLURM to work again', timeoutMs: faultTimeoutMs }, isServing);
     const seconds = (performance.now() - atMs) / 1000;
-    if (fault === 'stop') await done(former, ['systemctl', 'start', agentUnit]);
+    if (fault === 'stop') await exec(former, ['systemctl', 'start', agentUnit]);
     const next = await this.#settled();
     if (fault !== 'stop') assert.deepEqual(await this.#controllers(), [before], 'slurmctld was restarted');
     if (next !== former) this.#turns.push(next.ip);
@@ -112,7 +113,7 @@ export class SystemdCluster {
    * @throws AssertionError if a job was lost or ran twice, if two jobs had the same ID, or if two controllers served at the same time
    */
   async checkJobs(): Promise<string> {
-    await done(this.#first, ['systemctl', 'stop', 'load']);
+    await exec(this.#first, ['systemctl', 'stop', 'load']);
     const acknowledged = (await linesOf(this.#first, files.acknowledged)).map(line => line.split(' '));
     let ran: readonly string[] = [];
     const lost = () => acknowledged.map(([name = '']) => name).filter(name => !ran.includes(name));
@@ -154,22 +155,13 @@ export class SystemdCluster {
   }
 }
 
-/** Starts machines with systemd, and one cluster on the first `members` of them. */
-export async function startMembers(hosts: number, members: number): Promise<Lab> {
-  const lab = await Lab.start({ hosts, tree: debianTree('trixie') });
-  for (const each of lab.hosts) await untilBooted(each);
-  await installAgents(lab.hosts.slice(0, members));
-  for (const each of lab.hosts.slice(0, members)) await untilHealthy(each);
-  return lab;
-}
-
 /** Lets root log in from one host to others with SSH. */
 export async function allowSsh(from: Host, ...to: readonly Host[]): Promise<void> {
-  await done(from, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', '/root/.ssh/id_ed25519']);
+  await exec(from, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', '/root/.ssh/id_ed25519']);
   from.writeFile('/root/.ssh/config', 'StrictHostKeyChecking no\nExitOnForwardFailure yes\n');
   for (const host of to) {
     host.writeFile('/root/.ssh/authorized_keys', from.readFile('/root/.ssh/id_ed25519.pub'));
-    await done(host, ['systemctl', 'start', 'ssh']);
+    await exec(host, ['systemctl', 'start', 'ssh']);
   }
 }
 
@@ -194,5 +186,5 @@ async function controllerFrom(host: Host): Promise<string | undefined> {
 }
 
 async function linesOf(host: Host, file: string): Promise<readonly string[]> {
-  return (await done(host, ['cat', file])).split('\n').filter(line => line !== '');
+  return (await exec(host, ['cat', file])).split('\n').filter(line => line !== '');
 }

@@ -1,6 +1,7 @@
 // A server that receives the cluster's notifications.
+
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
-import { shell } from './cluster.ts';
 import { untilOutput } from './observe.ts';
 
 const program = `from http.server import *
@@ -13,7 +14,7 @@ server = HTTPServer(('', 8080), Hook); open('/root/messages', 'w'); server.serve
 /** Appends each message to /root/messages on a host with Python. Resolves with the URL. */
 export async function startWebhook(host: Host): Promise<string> {
   host.writeFile('/root/hook.py', program);
-  await shell(host, 'systemd-run python3 /root/hook.py');
+  await exec(host, 'systemd-run python3 /root/hook.py');
   await untilOutput(host, 'cat /root/messages', /^$/);
   return `http://${host.ip}:8080/hidden-path`;
 }

@@ -1,5 +1,6 @@
 // Gives a lab host or a virtual machine stand-ins for GPUs.
-import { done, type ServiceMachine } from '../cluster/agent-service.ts';
+import type { ServiceMachine } from '../cluster/agent-service.ts';
+import { exec } from '../exec.ts';
 import { failures, machineWith, type RecordedCard } from './recorded.ts';
 
 /** Like the real program, it creates the device files if it may. /run/gpu-fault makes it fail, and /run/gpu-clients has its processes. */
@@ -35,7 +36,7 @@ export async function giveCards(
       .map(([path, text]) => `mkdir -p $(dirname ${path}); printf '${text}' >${path}`),
     ...amd.map(path => `mknod -m 660 ${path} c 1 3`),
   ];
-  await done(host, ['sh', '-ec', script.join('\n')]);
+  await exec(host, ['sh', '-ec', script.join('\n')]);
   if (hasDriver && rows.length > 0)
     await host.writeFile('/usr/bin/nvidia-smi', nvidiaSmi(rows), { mode: 0o755 });
 }

@@ -1,6 +1,6 @@
 // A bare machine with ClusterOS, Tailscale and an auth key for a real control server.
 import { randomBytes } from 'node:crypto';
-import { done } from '../cluster/agent-service.ts';
+import { exec } from '../exec.ts';
 import { buildTools } from '../tailnet/tools.ts';
 import { bareRoot, type Release } from './bare-root.ts';
 import { ControlServer } from './control-server.ts';
@@ -52,7 +52,7 @@ export const isAgentActive = async (machine: RackMachine) =>
   (await machine.run(['systemctl', 'is-active', 'node-agent'])).stdout === 'active\n';
 
 export const failedUnits = (machine: RackMachine) =>
-  done(machine, ['systemctl', '--failed', '--plain', '--no-legend']);
+  exec(machine, ['systemctl', '--failed', '--plain', '--no-legend']);
 
 /** Returns the last journal entries of these units since the boot. */
 export async function journalOf(machine: RackMachine, units: readonly string[]): Promise<string> {

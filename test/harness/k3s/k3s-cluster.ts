@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import type { AgentOptions } from '../agents/agent-host.ts';
 import { ServiceCluster, startServiceLab } from '../agents/service-cluster.ts';
+import { clusterctl } from '../cluster/agent-service.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
-import { environment, type RunResult, shell } from '../lab/machine.ts';
+import { environment } from '../lab/machine.ts';
 import { waitFor } from '../wait-for.ts';
 import { isBuilt, labFolder } from './build.ts';
 import { k3sLauncher } from './package.ts';
@@ -64,7 +66,7 @@ async function equip(host: Host): Promise<void> {
   await untilBooted(host);
   host.writeFile('/usr/bin/k3s', k3sLauncher(labFolder()), { mode: 0o755 });
   const folder = '/sys/firmware/devicetree/base';
-  await shell(
+  await exec(
     host,
     `mount -t tmpfs none /sys/firmware && mkdir -p ${folder} && echo "board of ${host.name}" > ${folder}/serial-number`,
   );
@@ -128,22 +130,10 @@ export async function nodesOn(host: Host): Promise<readonly Node[]> {
 export const isReady = ({ status }: Node) =>
   status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True');
 
-/** Runs `clusterctl` on `host`. Resolves even if the command fails. */
-export function ctl(host: Host, args: readonly string[], timeoutMs = 30_000): Promise<RunResult> {
-  return host.run(['clusterctl', ...args], { timeoutMs, env: { HOME: '/root' } });
-}
-
-/** Runs `clusterctl`, which must succeed. Resolves with its output. */
-export async function done(host: Host, args: readonly string[], timeoutMs?: number): Promise<string> {
-  const { exitCode, stdout, stderr } = await ctl(host, args, timeoutMs);
-  assert.equal(exitCode, 0, `clusterctl ${args.join(' ')}: ${stderr}${stdout}`);
-  return stdout;
-}
-
 export async function configure(host: Host, settings: object): Promise<void> {
-  const present = JSON.parse((await ctl(host, ['config', 'show', '-o', 'json'])).stdout);
+  const present = JSON.parse((await clusterctl(host, ['config', 'show', '-o', 'json'])).stdout);
   host.writeFile('/etc/clusteros/wanted.yaml', JSON.stringify({ ...present, k3s: settings }));
-  const { exitCode, stderr } = await ctl(
+  const { exitCode, stderr } = await clusterctl(
     host,
     ['config', 'apply', '-f', '/etc/clusteros/wanted.yaml', '--yes', '--timeout', '30s'],
     60_000,

@@ -4,8 +4,9 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { k3sPackage } from '../../../deploy/release/packages.ts';
 import { folders } from '../../../src/integrations/k3s/names.ts';
-import { labTree, shell } from '../cluster/cluster.ts';
+import { labTree } from '../cluster/cluster.ts';
 import { must } from '../command.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { debianPackages, type Site } from '../release/site.ts';
 import { buildFolder, isBuilt, k3sVersion, labFolder, missingForBuild } from './build.ts';
@@ -73,9 +74,9 @@ export async function publishRealK3s(
   return async host => {
     site.useAsMirror(host, 'real');
     const urls = archives.map(each => `${site.url}/${basename(each)}`).join(' ');
-    await shell(host, `curl -sf --create-dirs --output-dir ${folders.images} --remote-name-all ${urls}`);
+    await exec(host, `curl -sf --create-dirs --output-dir ${folders.images} --remote-name-all ${urls}`);
     // The addresses of services need a default route.
-    await shell(host, 'ip route replace default dev eth0');
+    await exec(host, 'ip route replace default dev eth0');
   };
 }
 

@@ -1,5 +1,5 @@
 // The interface of a machine that can run an agent: a host of a lab, or, without root privileges, a folder on this computer.
-import assert from 'node:assert/strict';
+
 import type { Child, LaunchOptions } from './child.ts';
 import { runTimeoutMs } from './limits.ts';
 
@@ -78,16 +78,4 @@ export async function resultOf(child: Child, what: string, timeoutMs = runTimeou
   const stderr = child.stderr.map(line => `${line}\n`).join('');
   if (isLate) throw new Error(`"${what}" timed out after ${timeoutMs} ms: ${stdout}${stderr}`);
   return { exitCode, stdout, stderr };
-}
-
-/** Runs a command that must succeed, and returns its output. */
-export async function must(machine: Machine, argv: readonly string[], options?: RunOptions): Promise<string> {
-  const { exitCode, stdout, stderr } = await machine.run(argv, options);
-  assert.equal(exitCode, 0, `${machine.name}: ${argv.join(' ')}: ${stdout}${stderr}`);
-  return stdout;
-}
-
-/** Runs a bash script that must succeed, and returns its trimmed output. */
-export async function shell(machine: Machine, script: string, options?: RunOptions): Promise<string> {
-  return (await must(machine, ['bash', '-c', script], options)).trim();
 }

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { storagePackages } from '../../../src/model/home.ts';
 import { accountingPackages, mpiPackages } from '../../../src/model/releases.ts';
-import { sharedPath, shell } from '../cluster/cluster.ts';
+import { sharedPath } from '../cluster/cluster.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import { apptainerDependencies } from '../containers/apptainer.ts';
+import { exec } from '../exec.ts';
 import { treeWith } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -69,7 +70,7 @@ export async function startCleanMachines(options: CleanOptions = {}) {
   for (const [at, host] of lab.hosts.entries()) {
     await untilBooted(host);
     site.useAsMirror(host, pathOf(suites[at]));
-    if (suites[at] === 'forky') await shell(host, asUbuntu);
+    if (suites[at] === 'forky') await exec(host, asUbuntu);
   }
   await site.serve(server);
   const initLine = lineIn(built);

@@ -22,15 +22,12 @@ import { indexRepository } from '../../../deploy/release/repository.ts';
 import { createKey, Signer } from '../../../deploy/release/signer.ts';
 import { shipped } from '../../../src/model/shipped.ts';
 import { cacheFolder } from '../cache-folder.ts';
-import { missingForSoak, shell } from '../cluster/cluster.ts';
-import { installPackage } from '../cluster/installed-package.ts';
+import { missingForSoak } from '../cluster/cluster.ts';
 import { untilOutput } from '../cluster/observe.ts';
-import { untilBooted } from '../cluster/systemd-cluster.ts';
+import { startCluster } from '../cluster/start.ts';
 import { must } from '../command.ts';
 import { publishApptainer } from '../containers/apptainer.ts';
-import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
-import { Lab } from '../lab/lab.ts';
 import { missingFor } from '../lab/requirements.ts';
 
 export const missingForFleet = () =>
@@ -217,18 +214,17 @@ function download(tree: string, key: readonly string[], status: string, command:
   return globSync(`${folder}/archives/*.deb`);
 }
 
+/** The address of node-a. */
+const mirrorIp = '100.64.0.1';
+
 /** Starts machines with the built package, and a cluster on the first `members`. The first machine serves their mirror. */
 export async function startFleet(hosts: number, members: number, packages: readonly string[] = []) {
-  const lab = await Lab.start({ hosts, tree: debianTree('trixie', packages) });
-  const site = new Site(lab.host('node-a').ip);
-  for (const host of lab.hosts) {
-    await untilBooted(host);
-    site.useAsMirror(host);
+  const site = new Site(mirrorIp);
+  async function beforeInstall(all: readonly Host[]): Promise<void> {
+    for (const host of all) site.useAsMirror(host);
+    await site.serve(all[0] as Host);
   }
-  await site.serve(lab.host('node-a'));
-  await installPackage(lab.hosts, false);
-  for (const host of lab.hosts.slice(0, members))
-    await shell(host, 'systemctl enable --now --no-block node-agent');
+  const lab = await startCluster({ hosts, members, packages, beforeInstall });
   await untilOutput(
     lab.host('node-a'),
     `clusterctl wait --for healthy --for members=${members} && echo ready`,

@@ -1,8 +1,8 @@
 // Submits SLURM jobs as an ordinary user, and waits until the jobs or the copies of the queue have an expected state.
 import assert from 'node:assert/strict';
 import { clusterctl, clusterctlText } from '../agents/agent-host.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
-import { shell } from '../lab/machine.ts';
 import { waitFor } from '../wait-for.ts';
 
 /** Runs a command as the ordinary user "games", which exists on every Debian system. */
@@ -62,7 +62,7 @@ export const untilEndedOnce = (on: Host, job: string, timeoutMs?: number, explai
 
 /** Starts munged again, with a key that no other machine has. */
 export const replaceMungeKey = (host: Host) =>
-  shell(
+  exec(
     host,
     `head -c 1024 /dev/urandom >/run/other.key && chown munge /run/other.key && chmod 400 /run/other.key
 old=$(cat /run/munge/munged.pid); kill "$old"; while kill -0 "$old" 2>/dev/null; do sleep 0.02; done
@@ -75,7 +75,7 @@ const savedQueue = '/var/lib/slurm/slurmctld/job_state';
 /** Keeps slurmctld from saving its queue again: opening a pipe without a reader waits forever. @returns the path of the pipe */
 export async function blockSaving(holder: Host): Promise<string> {
   const pipe = `${savedQueue}.new`;
-  await waitFor(() => shell(holder, `mkfifo --mode=666 ${pipe}`), {
+  await waitFor(() => exec(holder, `mkfifo --mode=666 ${pipe}`), {
     what: 'slurmctld to finish saving its queue',
   });
   return pipe;
@@ -83,13 +83,13 @@ export async function blockSaving(holder: Host): Promise<string> {
 
 /** Waits until the saved queue contains `mark`. @returns the time of the save in seconds since 1970 */
 async function untilSaved(holder: Host, mark: string): Promise<number> {
-  const look = () => shell(holder, `grep -q ${mark} ${savedQueue} && stat -c %.Y ${savedQueue}`);
+  const look = () => exec(holder, `grep -q ${mark} ${savedQueue} && stat -c %.Y ${savedQueue}`);
   return Number(await waitFor(look, { timeoutMs: 30_000, what: 'slurmctld to save its queue' }));
 }
 
 /** Waits until all jobs have ended, and slurmctld has saved that. */
 export async function untilJobEndsSaved(holder: Host): Promise<void> {
-  const queue = () => shell(holder, 'squeue -h');
+  const queue = () => exec(holder, 'squeue -h');
   await waitFor(async () => (await queue()) === '', {
     what: 'all jobs to end',
     timeoutMs: 60_000,
@@ -99,7 +99,7 @@ export async function untilJobEndsSaved(holder: Host): Promise<void> {
   const name = crypto.randomUUID();
   const job = await submit(holder, 'true', '--hold', '-J', name);
   await untilSaved(holder, name);
-  await shell(holder, `scancel ${job}`);
+  await exec(holder, `scancel ${job}`);
 }
 
 interface Part {
@@ -119,7 +119,7 @@ export async function queueKept(
   ask: Ask = clusterctl,
 ): Promise<void> {
   const mark = crypto.randomUUID();
-  await shell(holder, `scontrol update jobid=${job} comment=${mark}`);
+  await exec(holder, `scontrol update jobid=${job} comment=${mark}`);
   const savedAt = await untilSaved(holder, mark);
   await untilCopied(holder, savedAt * 1000, standbys, ask);
 }
@@ -128,7 +128,7 @@ export async function queueKept(
 export async function stateCopied(holder: Host, standbys: number, ask: Ask = clusterctl): Promise<void> {
   // A marker file forces a new copy. Do this twice, because the agent may have started to read the first copy before this call.
   for (let copies = 0; copies < 2; copies++) {
-    const markedAtMs = await shell(holder, 'date +%s%3N | tee /var/lib/slurm/slurmctld/marker');
+    const markedAtMs = (await exec(holder, 'date +%s%3N | tee /var/lib/slurm/slurmctld/marker')).trim();
     await untilCopied(holder, Number(markedAtMs), standbys, ask);
   }
 }

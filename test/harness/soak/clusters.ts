@@ -1,6 +1,13 @@
 // The clusters that a soak can run on.
-import { preloadSlowDisk, startCluster } from '../cluster/cluster.ts';
-import { formCluster, newStorageMachines } from '../cluster/replicated.ts';
+import { preloadSlowDisk } from '../cluster/cluster.ts';
+import {
+  formCluster,
+  startCluster,
+  storageLab,
+  storageMachines,
+  twoSitesLab,
+  usualLab,
+} from '../cluster/start.ts';
 import { asRoot, waitForHealthy } from '../journey.ts';
 import {
   compiledK3sLauncher,
@@ -25,7 +32,7 @@ export const clusters: Readonly<Record<string, Kind>> = {
   plain: {
     missing: () => undefined,
     async start() {
-      const lab = await startCluster();
+      const lab = await startCluster(usualLab);
       return { lab, hosts: lab.hosts, hasK3s: false };
     },
   },
@@ -36,7 +43,7 @@ export const clusters: Readonly<Record<string, Kind>> = {
     async start() {
       const prepare = async (host: Host) =>
         host.writeFile('/usr/bin/k3s', compiledK3sLauncher([host]), { mode: 0o755 });
-      const lab = await startCluster({ hasTwoSites: true, prepare });
+      const lab = await startCluster({ ...twoSitesLab, prepare });
       return { lab, hosts: lab.hosts, hasK3s: true };
     },
   },
@@ -45,7 +52,8 @@ export const clusters: Readonly<Record<string, Kind>> = {
   storage: {
     missing: () => missingForKernel() ?? missingForFleet() ?? missingRealK3s(),
     async start() {
-      const lab = await newStorageMachines({
+      const lab = await startCluster({
+        ...storageMachines,
         hosts: 4,
         diskGib: 24,
         ownKernels: { hosts: 3, memoryMib: 4096 },
@@ -58,7 +66,7 @@ export const clusters: Readonly<Record<string, Kind>> = {
       await Promise.all(hosts.map(prepare));
       hosts.forEach(withoutElections);
       preloadSlowDisk(hosts);
-      await formCluster(hosts);
+      await formCluster(hosts, storageLab);
       // Three servers would need more than two cores. The lab has no images of CoreDNS and the metrics server.
       const k3s = '.servers = 1 | .disable += ["coredns", "metrics-server"]';
       await asRoot(

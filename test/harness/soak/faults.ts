@@ -1,6 +1,7 @@
 // The faults of a soak. None of them loses a machine, so none of them may cost a job.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { asUser, shell } from '../cluster/cluster.ts';
+import { asUser } from '../cluster/cluster.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { runOutside } from '../lab/network.ts';
@@ -20,7 +21,7 @@ while time.time() < end:
     for _ in range(10): s.sendto(bytes(1000), (sys.argv[1], 9))
     time.sleep(0.015)`;
 
-export const slowDisk = (host: Host, delayMs: number) => shell(host, `echo ${delayMs} > /run/slow-disk`);
+export const slowDisk = (host: Host, delayMs: number) => exec(host, `echo ${delayMs} > /run/slow-disk`);
 
 export const faults = {
   async gap(lab, hosts) {
@@ -58,14 +59,14 @@ export const faults = {
     const [host] = hosts as [Host];
     const hog = asUser('for _ in $(seq $((4 * $(nproc)))); do timeout 60 sha256sum /dev/zero & done; wait');
     host.writeFile('/run/hog', hog.at(-1) ?? '');
-    await shell(host, `systemd-run --quiet --collect --unit=hog ${hog.slice(0, -2).join(' ')} /run/hog`);
-    return () => shell(host, 'systemctl stop hog');
+    await exec(host, `systemd-run --quiet --collect --unit=hog ${hog.slice(0, -2).join(' ')} /run/hog`);
+    return () => exec(host, 'systemctl stop hog');
   },
 
   /** Ends when systemd has started the agent again. */
   async 'killed agent'(_lab, hosts) {
-    await each(hosts, host => shell(host, 'systemctl kill --signal=KILL --kill-whom=main node-agent'));
-    return () => each(hosts, host => shell(host, 'systemctl start node-agent'));
+    await each(hosts, host => exec(host, 'systemctl kill --signal=KILL --kill-whom=main node-agent'));
+    return () => each(hosts, host => exec(host, 'systemctl start node-agent'));
   },
 } as const satisfies Record<string, Fault>;
 

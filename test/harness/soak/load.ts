@@ -1,7 +1,7 @@
 // The user's work during a soak, and the checker that counts what happened to it. The checker trusts only SLURM's commands and the files that
 // the jobs write to the local disks, not ClusterOS.
-import { done } from '../cluster/agent-service.ts';
-import { asUser, linesOf, shell, user } from '../cluster/cluster.ts';
+import { asUser, linesOf, user } from '../cluster/cluster.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { waitFor } from '../wait-for.ts';
@@ -43,15 +43,15 @@ const withLongJob = ({ hosts, hasK3s }: Soaked) =>
 export async function beginLoad(cluster: Soaked): Promise<void> {
   const { hosts, secondsPerJob = 2 } = cluster;
   for (const host of hosts) {
-    await shell(host, `install -d -o ${user} ${folder}`);
+    await exec(host, `install -d -o ${user} ${folder}`);
     for (const [name, text] of Object.entries(scripts))
       host.writeFile(`${folder}/${name}`, `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   }
   for (const host of hosts) {
     if (withLongJob(cluster).includes(host))
-      await done(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
+      await exec(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
     for (const name of ['submit', 'probe'])
-      await shell(
+      await exec(
         host,
         `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name} ${secondsPerJob * hosts.length}`,
       );
@@ -69,12 +69,12 @@ export async function endLoad({ hosts }: Soaked, faultEndsMs: readonly number[])
   const lines = (name: string) => linesOf(hosts, `${folder}/${name}`);
   const ranInTime = (await lines('ran')).filter(name => !isLong(name)).length;
   for (const host of hosts)
-    await shell(host, `touch ${folder}/end; while systemctl is-active --quiet submit; do sleep 0.2; done`);
+    await exec(host, `touch ${folder}/end; while systemctl is-active --quiet submit; do sleep 0.2; done`);
   const reasons = async () =>
-    (await done(first, ['squeue', '-h', '-o', '%r'], 120_000)).split('\n').filter(Boolean);
+    (await exec(first, ['squeue', '-h', '-o', '%r'], { timeoutMs: 120_000 })).split('\n').filter(Boolean);
   const isHeld = (reason: string) => /held/i.test(reason);
   // SLURM delays a requeued job by two minutes. A job that is still waiting after this timeout counts as lost.
-  for (let tries = 0; tries < 100 && !(await reasons()).every(isHeld); tries++) await shell(first, 'sleep 2');
+  for (let tries = 0; tries < 100 && !(await reasons()).every(isHeld); tries++) await exec(first, 'sleep 2');
   const ran = await lines('ran');
   const acknowledged = (await lines('acknowledged')).map(line => line.split(' '));
   const held = (await reasons()).filter(isHeld).length;

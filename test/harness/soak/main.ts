@@ -1,6 +1,7 @@
 // `make soak SEED=n MINUTES=m CLUSTER=name`. Exits with 0 if the faults cost nothing, with 1 if they did, and with 2 if the soak cannot run.
 import { cpSync } from 'node:fs';
-import { missingForSoak, shell } from '../cluster/cluster.ts';
+import { missingForSoak } from '../cluster/cluster.ts';
+import { exec } from '../exec.ts';
 import { clusters } from './clusters.ts';
 import { hasFailed, soak, tableOf } from './soak.ts';
 
@@ -30,7 +31,7 @@ try {
 } finally {
   const logs = `build/soak/${SEED}`;
   for (const host of cluster.hosts) {
-    await shell(host, 'journalctl -u node-agent -o short-precise >/var/log/slurm/node-agent.log');
+    await exec(host, 'journalctl -u node-agent -o short-precise >/var/log/slurm/node-agent.log');
     cpSync(host.outside('/var/log/slurm'), `${logs}/${host.name}`, { recursive: true });
   }
   console.log(`The logs are in ${logs}.`);

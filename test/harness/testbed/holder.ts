@@ -5,9 +5,9 @@ import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { ownArchitecture } from '../../../deploy/package/architectures.ts';
-import { shell } from '../cluster/cluster.ts';
 import { installDeb, newCluster } from '../cluster/installed-package.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 
@@ -35,7 +35,7 @@ const configure = newCluster(members, false);
 async function install(host: Host): Promise<void> {
   await installDeb(host, deb);
   configure(host);
-  await shell(host, 'sync --file-system /');
+  await exec(host, 'sync --file-system /');
 }
 
 async function perform(verb: string, one: string, other: string): Promise<readonly string[]> {
@@ -76,7 +76,7 @@ const server = createServer({ allowHalfOpen: true }, async client => {
 await Promise.all(lab.hosts.map(untilBooted));
 await Promise.all(members.map(install));
 await Promise.all(
-  members.map(host => shell(host, 'systemctl enable --now --no-block node-agent; sync --file-system /')),
+  members.map(host => exec(host, 'systemctl enable --now --no-block node-agent; sync --file-system /')),
 );
 rmSync(socket, { force: true });
 server.listen(socket, () => process.send?.('ready'));

@@ -1,32 +1,86 @@
-// Tests how test/faults is divided for CI.
+// Tests which part of test/faults CI takes.
 import assert from 'node:assert/strict';
-import { globSync } from 'node:fs';
+import { globSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import seconds from '../../faults/seconds.json' with { type: 'json' };
-import { fileOf, journeysReplacedBy, slicesOf, turnOf } from '../../harness/slices.ts';
+import { must } from '../../harness/command.ts';
+import { areasOf, fileOf, journeysReplacedBy, sliceOf } from '../../harness/slices.ts';
+import { changedPaths } from '../../harness/submission.ts';
+import { temporaryFolder } from '../../harness/temporary-folder.ts';
 
-test('each file is in one slice, and only a single file makes a slice longer than ten minutes', () => {
-  assert.deepEqual(slicesOf({ a: 100, b: 700, c: 350, d: 300, e: 250 }), [['b'], ['c', 'e'], ['a', 'd']]);
+const root = `${import.meta.dirname}/../../..`;
+const takes = { 'slurm/a': 300, 'slurm/b': 100, 'slurm/c': 250, 'k3s/d': 200, 'k3s/e': 700, 'home/f': 2000 };
+const commits = Array.from({ length: 200 }, (_, number) => String(number));
+
+test('the files of the changed areas come first, the shortest before the others, and the rest is named', () => {
+  assert.deepEqual(sliceOf(takes, new Set(['slurm']), 'any'), {
+    changed: ['slurm/b', 'slurm/c'],
+    drawn: ['k3s/d'],
+    leftOut: ['slurm/a'],
+  });
 });
 
-test('a file without a duration is a slice by itself', () => {
-  assert.deepEqual(slicesOf({ a: 100, b: null, c: 100 }), [['b'], ['a', 'c']]);
+test('a slice has ten minutes of files, or one longer file', () => {
+  for (const commit of commits) {
+    const { drawn } = sliceOf(seconds, new Set(), commit);
+    const total = drawn.reduce((sum, name) => sum + seconds[name as keyof typeof seconds], 0);
+    assert.ok(drawn.length === 1 || total <= 600, `${drawn} take ${total} s`);
+  }
+});
+
+test('every file gets its turn', () => {
+  const drawn = commits.flatMap(commit => sliceOf(takes, new Set(), commit).drawn);
+  assert.deepEqual(new Set(drawn), new Set(Object.keys(takes)));
 });
 
 test('only a file of more than 15 minutes takes the time of journeys', () => {
-  const takes = { a: 900, b: null, c: 901 };
-  assert.deepEqual(
-    slicesOf(takes).map(slice => journeysReplacedBy(slice, takes)),
-    [['homes', 'kubernetes', 'limits'], [], []],
-  );
+  const some = { a: 900, b: 901 };
+  assert.deepEqual(journeysReplacedBy(['a'], some), []);
+  assert.deepEqual(journeysReplacedBy(['b'], some), ['homes', 'kubernetes', 'limits']);
 });
 
-test('every slice gets its turn', () => {
-  const turns = new Set(Array.from({ length: 500 }, (_, commit) => turnOf(String(commit), 40)));
-  assert.equal(turns.size, 40);
+test('a change of code or of a test has an area, and a change of a page has none', () => {
+  const paths = [
+    'src/integrations/slurm/slurm.ts',
+    'test/faults/gpu/cards.test.ts',
+    'src/integrations/k3s/README.md',
+  ];
+  assert.deepEqual(areasOf(paths), new Set(['slurm', 'gpu']));
 });
 
-test('test/faults/seconds.json names every file, so that each gets its turn', () => {
-  const files = globSync('test/{faults/*,simulation}/*.test.ts', { cwd: `${import.meta.dirname}/../../..` });
+test('every controller and integration has an area that exists', () => {
+  const known = new Set(Object.keys(seconds).map(name => name.split('/')[0]));
+  for (const file of globSync('src/{controllers,integrations}/*/*.ts', { cwd: root })) {
+    const areas = [...areasOf([file])];
+    assert.ok(
+      areas.length > 0 && areas.every(area => known.has(area)),
+      `add ${file} to test/harness/slices.ts`,
+    );
+  }
+});
+
+test('the submission begins after the base, or four hours before its last commit', async t => {
+  const cwd = await temporaryFolder(t);
+  must('git', ['init', '--quiet'], { cwd });
+  for (const [file, hour] of Object.entries({ old: '01', first: '09', last: '10' })) {
+    writeFileSync(`${cwd}/${file}`, '');
+    must('git', ['add', file], { cwd });
+    const env = { GIT_COMMITTER_DATE: `2027-01-01T${hour}:00:00Z` };
+    must('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', 'commit', '--quiet', '--message', file], {
+      cwd,
+      env,
+    });
+  }
+  assert.deepEqual(changedPaths(cwd, 'HEAD'), ['last', 'first']);
+  assert.deepEqual(changedPaths(cwd, 'HEAD', 'HEAD'), ['last', 'first']);
+  assert.deepEqual(changedPaths(cwd, 'HEAD', 'HEAD~'), ['last']);
+});
+
+test('test/faults/seconds.json has the duration of every file, so that each gets its turn', () => {
+  const files = globSync('test/{faults/*,simulation}/*.test.ts', { cwd: root });
   assert.deepEqual(Object.keys(seconds).map(fileOf).sort(), files.sort());
+  assert.deepEqual(
+    Object.entries(seconds).filter(([, takesS]) => !(takesS > 0)),
+    [],
+  );
 });

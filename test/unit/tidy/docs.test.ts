@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { documentedCommands, notRun, runBy, taskPages, testOf } from '../../harness/documented-commands.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
+import { commandsIn as subcommandsIn } from './reference-text.ts';
 
 const root = new URL('../../../', import.meta.url).pathname;
 const pages = [
@@ -50,6 +51,25 @@ async function helpOf(words: readonly string[]): Promise<string> {
   return `${stdout}${stderr}`;
 }
 
+/** The first of the words that is no command. `--help` itself does not tell, because it falls back to the help of the parent. */
+async function unknownVerbIn(words: readonly string[]): Promise<string | undefined> {
+  for (const [at, word] of words.entries()) {
+    if (at === 0) continue;
+    const help = await helpOf(words.slice(0, at));
+    const verbs = subcommandsIn(help).map(([name]) => name.split(' ')[0]);
+    const takesArguments = /^Usage:.*[<[](?!options\]|command[\]>])/m.test(help);
+    // A placeholder such as COMMAND stands for any.
+    if (verbs.length === 0 || !/^[a-z]/.test(word)) return undefined;
+    if (!verbs.includes(word)) return takesArguments ? undefined : word;
+  }
+  return undefined;
+}
+
+test('a command that does not exist is noticed', async () => {
+  for (const line of ['clusterctl frobnicate', 'clusterctl member frobnicate atlas', 'node-agent frobnicate'])
+    assert.equal(await unknownVerbIn(line.split(' ')), 'frobnicate', line);
+});
+
 for (const page of pages)
   test(`every command in ${page} exists, with its options`, async () => {
     const wrong: string[] = [];
@@ -61,7 +81,9 @@ for (const page of pages)
       const flags = words.filter(word => /^--?[a-z]/.test(word)).map(word => word.replace(/=.*/, ''));
       const isKnown = (flag: string) => new RegExp(`(^|[\\s,])${flag}(?![\\w-])`, 'm').test(help);
       const missing = flags.filter(flag => !isKnown(flag));
-      if (/^error:/m.test(help)) wrong.push(`${line}: ${/^error:.*/m.exec(help)?.[0]}`);
+      const unknown = await unknownVerbIn(verbs);
+      if (unknown !== undefined) wrong.push(`${line}: no command ${unknown}`);
+      else if (/^error:/m.test(help)) wrong.push(`${line}: ${/^error:.*/m.exec(help)?.[0]}`);
       else if (missing.length > 0) wrong.push(`${line}: no option ${missing.join(', ')}`);
     }
     assert.deepEqual(wrong, []);

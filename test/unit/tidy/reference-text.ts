@@ -23,7 +23,7 @@ function table(titles: readonly string[], rows: readonly (readonly string[])[]):
 }
 
 /** Finds the commands in a help text. Returns each command with its arguments, and its summary. Commander wraps long summaries. */
-function commandsIn(help: string): (readonly [string, string])[] {
+export function commandsIn(help: string): (readonly [string, string])[] {
   const found: [string, string][] = [];
   let isCommands = false;
   for (const line of help.split('\n')) {

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import type { MemberRow } from '../../harness/agents/agent-host.ts';
-import { done, until } from '../../harness/cluster/agent-service.ts';
+import { until } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import { missingForTailnetImage } from '../../harness/image/control-server.ts';
 import { chainTimeoutMs } from '../../harness/image/limits.ts';
 import type { RackMachine } from '../../harness/image/rack.ts';
@@ -47,16 +48,16 @@ async function untilReady(): Promise<void> {
   const wait = { what: 'the agent to be ready', timeoutMs: chainTimeoutMs, explain };
   await until(machine, wait, () => isAgentActive(machine));
   // An active unit only means that the agent is listening. The machine is a cluster member once there is a leader.
-  await done(machine, ['clusterctl', 'wait', '--for', 'leader', '--timeout', '120s'], 180_000);
+  await exec(machine, ['clusterctl', 'wait', '--for', 'leader', '--timeout', '120s'], { timeoutMs: 180_000 });
 }
 
 async function members(): Promise<readonly MemberRow[]> {
-  return JSON.parse(await done(machine, ['clusterctl', 'members', '-o', 'json']));
+  return JSON.parse(await exec(machine, ['clusterctl', 'members', '-o', 'json']));
 }
 
 /** Values that must stay the same after a reboot. */
 async function identity() {
-  const text = async (path: string) => (await done(machine, ['cat', path])).trim();
+  const text = async (path: string) => (await exec(machine, ['cat', path])).trim();
   const [member] = await members();
   assert.ok(member);
   return {
@@ -93,7 +94,7 @@ test('each unit of the boot chain starts after the previous one has finished', a
   const properties = 'InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,Result';
   const times = new Map<string, { beganUs: number; doneUs: number }>();
   for (const unit of [...chain, 'ssh.service']) {
-    const shown = await done(machine, ['systemctl', 'show', '-p', properties, unit]);
+    const shown = await exec(machine, ['systemctl', 'show', '-p', properties, unit]);
     const of = (name: string) =>
       Number(new RegExp(`^${name}TimestampMonotonic=(\\d+)$`, 'm').exec(shown)?.[1]);
     times.set(unit, { beganUs: of('InactiveExit'), doneUs: of('ActiveEnter') });
@@ -118,13 +119,13 @@ test('each unit of the boot chain starts after the previous one has finished', a
 });
 
 test('wifi-setup does not run on a machine without WiFi settings', async () => {
-  const shown = await done(machine, ['systemctl', 'show', '-p', 'ConditionResult,ActiveState', 'wifi-setup']);
+  const shown = await exec(machine, ['systemctl', 'show', '-p', 'ConditionResult,ActiveState', 'wifi-setup']);
   assert.equal(shown, 'ActiveState=inactive\nConditionResult=no\n');
-  assert.equal(await done(machine, ['ls', '/etc/netplan']), '50-clusteros-wired.yaml\n');
+  assert.equal(await exec(machine, ['ls', '/etc/netplan']), '50-clusteros-wired.yaml\n');
 });
 
 test('the Tailscale auth key is not in the journal', async () => {
-  const settings = await done(machine, ['cat', '/etc/clusteros/tailscale.env']);
+  const settings = await exec(machine, ['cat', '/etc/clusteros/tailscale.env']);
   const key = /AUTHKEY=(.*)/.exec(settings)?.[1] ?? '';
   assert.ok(key.length > 20);
   const { stdout } = await machine.run(['journalctl', '-b', '--no-pager', '-o', 'cat', '-g', key]);
@@ -132,19 +133,19 @@ test('the Tailscale auth key is not in the journal', async () => {
 });
 
 test('the agent keeps running and stays a member when tailscaled restarts', async () => {
-  const mainPid = () => done(machine, ['systemctl', 'show', '-p', 'MainPID', '--value', 'node-agent']);
+  const mainPid = () => exec(machine, ['systemctl', 'show', '-p', 'MainPID', '--value', 'node-agent']);
   const memberNow = async () => {
     const [{ id, address, epoch, state } = {} as MemberRow] = await members();
     return { id, address, epoch, state };
   };
   const before = [await mainPid(), await memberNow()];
-  await done(machine, ['systemctl', 'stop', 'tailscaled']);
+  await exec(machine, ['systemctl', 'stop', 'tailscaled']);
   await until(machine, { what: 'the agent to notice that tailscaled has stopped' }, async () => {
-    return (await done(machine, ['clusterctl', 'events', '--local', '-o', 'json'])).includes('no-socket');
+    return (await exec(machine, ['clusterctl', 'events', '--local', '-o', 'json'])).includes('no-socket');
   });
   assert.ok(await isAgentActive(machine));
-  await done(machine, ['systemctl', 'start', 'tailscaled']);
-  await done(machine, ['wait-for-tailscale', '--timeout', '60s'], 90_000);
+  await exec(machine, ['systemctl', 'start', 'tailscaled']);
+  await exec(machine, ['wait-for-tailscale', '--timeout', '60s'], { timeoutMs: 90_000 });
   await until(machine, { what: 'the machine to reconnect to its tailnet' }, async () => {
     return (await machine.run(['node-agent', 'doctor'])).exitCode === 0;
   });
@@ -158,12 +159,12 @@ test('if tailscaled has missed that the network is up, tailscale-auth restarts i
     printf '[Service]\\nExecStart=\\nExecStart=/usr/bin/tailscale-auth --timeout 30s\\n' > tailscale-auth.service.d/test.conf
     systemctl daemon-reload; systemctl restart tailscaled
     rm -r tailscaled.service.d; systemctl daemon-reload`;
-  await done(machine, ['sh', '-ec', script]);
+  await exec(machine, ['sh', '-ec', script]);
   await until(machine, { what: 'tailscaled to pause' }, async () => {
     return /setPaused\(true\)/.test(await journalOf(machine, ['tailscaled']));
   });
   assert.notEqual((await machine.run(['tailscale', 'status'])).exitCode, 0);
-  await done(machine, ['systemctl', 'restart', '--no-block', 'tailscale-auth']);
+  await exec(machine, ['systemctl', 'restart', '--no-block', 'tailscale-auth']);
   const explain = () => journalOf(machine, ['tailscaled', 'tailscale-auth']);
   await until(
     machine,
@@ -172,7 +173,7 @@ test('if tailscaled has missed that the network is up, tailscale-auth restarts i
       return (await machine.run(['systemctl', 'is-active', 'tailscale-auth'])).exitCode === 0;
     },
   );
-  await done(machine, ['wait-for-tailscale', '--timeout', '60s'], 90_000);
+  await exec(machine, ['wait-for-tailscale', '--timeout', '60s'], { timeoutMs: 90_000 });
 });
 
 async function doctor() {
@@ -188,9 +189,9 @@ const untilDoctorIsContent = () =>
   );
 
 test('the doctor reports a wrong clock and how to fix it, and skips the other checks', async () => {
-  await done(machine, ['date', '--set', '1999-01-01']);
+  await exec(machine, ['date', '--set', '1999-01-01']);
   const { exitCode, lines } = await doctor();
-  await done(machine, ['date', '--set', `@${Math.round(Date.now() / 1000)}`]);
+  await exec(machine, ['date', '--set', `@${Math.round(Date.now() / 1000)}`]);
   assert.equal(exitCode, 1);
   assert.equal(lines.length, 2, lines.join('\n'));
   assert.match(
@@ -207,11 +208,11 @@ test('the doctor reports every network card without a link, and skips the other 
   const script = `for card in ${cards}; do ip link set $card down; done
     node-agent doctor > /run/doctor.txt; echo "exit $?" >> /run/doctor.txt
     for card in ${cards}; do ip link set $card up; done`;
-  await done(machine, ['systemd-run', '--quiet', '--collect', '--unit=at-the-console', 'sh', '-c', script]);
+  await exec(machine, ['systemd-run', '--quiet', '--collect', '--unit=at-the-console', 'sh', '-c', script]);
   await until(machine, { what: 'the network cards to be up again' }, async () => {
     return /^exit/m.test((await machine.run(['cat', '/run/doctor.txt'])).stdout);
   });
-  const lines = (await done(machine, ['cat', '/run/doctor.txt'])).trimEnd().split('\n');
+  const lines = (await exec(machine, ['cat', '/run/doctor.txt'])).trimEnd().split('\n');
   assert.match(lines[0] ?? '', /^clock +(ok|note) /);
   const [link, fix, end] = lines.slice(-3);
   const none = cards.split(' ').map(card => `${card} has no link`);

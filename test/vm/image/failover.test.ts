@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
-import { clusterctl, done, installAgents, until } from '../../harness/cluster/agent-service.ts';
+import { clusterctl, installAgents, until } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import { storageMachine } from '../../harness/image/machine-root.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
 import type { RackMachine } from '../../harness/image/rack.ts';
@@ -15,7 +16,7 @@ const test = testUnless(missingForImage(), 2 * timeoutMs);
 let rack: Rack;
 after(() => rack?.remove());
 
-const root = (machine: RackMachine, script: string) => done(machine, ['bash', '-ec', script], timeoutMs);
+const root = (machine: RackMachine, script: string) => exec(machine, ['bash', '-ec', script], { timeoutMs });
 
 async function control(machine: RackMachine, line: string): Promise<void> {
   const { exitCode, stdout, stderr } = await clusterctl(

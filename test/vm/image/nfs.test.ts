@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { exitCode } from '../../../src/cli/exit.ts';
-import { clusterctl, done, installAgents, until, untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { clusterctl, installAgents, until, untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { clusterTimeoutMs } from '../../harness/image/limits.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
@@ -36,12 +37,12 @@ async function control(...args: readonly string[]): Promise<string> {
 }
 
 const lines = async () =>
-  Number((await done(server, ['sh', '-c', 'wc -l < /export/lab/home/ada/log'])).trim());
+  Number((await exec(server, ['sh', '-c', 'wc -l < /export/lab/home/ada/log'])).trim());
 
 test('a job writes to a home folder on the NFS server', async () => {
-  await done(server, ['mkdir', '-p', '/export/lab']);
+  await exec(server, ['mkdir', '-p', '/export/lab']);
   await server.writeFile('/etc/exports', '/export/lab *(rw,no_root_squash,no_subtree_check)\n');
-  await done(server, ['systemctl', 'restart', 'nfs-server']);
+  await exec(server, ['systemctl', 'restart', 'nfs-server']);
   await installAgents([member]);
   await untilHealthy(member);
   // On an emulated processor, these two commands may time out before the change is complete.
@@ -53,7 +54,7 @@ test('a job writes to a home folder on the NFS server', async () => {
   const isCreated = async () => (await server.run(['test', '-d', '/export/lab/home/ada'])).exitCode === 0;
   await until(member, { what: 'the home folder on the server' }, isCreated);
   const script = 'cd; while true; do date >> log; sleep 1; done';
-  await done(member, ['runuser', '-u', 'ada', '--', 'sbatch', '--chdir=/tmp', `--wrap=${script}`]);
+  await exec(member, ['runuser', '-u', 'ada', '--', 'sbatch', '--chdir=/tmp', `--wrap=${script}`]);
   await until(
     member,
     { what: 'the job to write its first lines' },
@@ -72,7 +73,7 @@ test('the job waits while the NFS server is off, and the agent keeps responding'
   assert.match(await control('members'), /alive/);
   await server.powerOn();
   await until(member, { what: 'the job to write more lines' }, async () => (await lines()) > before + 2);
-  assert.match(await done(member, ['squeue', '--noheader', '--format=%T']), /^RUNNING$/m);
+  assert.match(await exec(member, ['squeue', '--noheader', '--format=%T']), /^RUNNING$/m);
   await untilHealthy(member);
   guide.assertFinished();
 });

@@ -8,7 +8,8 @@ import { makeDeb } from '../../../deploy/package/deb.ts';
 import { slurmPackage } from '../../../deploy/slurm/package.ts';
 import { downloadSources } from '../../../deploy/slurm/sources.ts';
 import { cacheFolder } from '../../harness/cache-folder.ts';
-import { done, installAgents, untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { installAgents, untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import { jobTimeoutMs } from '../../harness/image/limits.ts';
 import { slurmMachine } from '../../harness/image/machine-root.ts';
 import { Rack } from '../../harness/image/rack.ts';
@@ -37,7 +38,7 @@ testUnless(missingForImage())('our SLURM limits the cores and the memory of a jo
   await installAgents([machine]);
   await untilHealthy(machine);
   assert.match(
-    await done(machine, ['sh', '-c', 'dpkg -S $(readlink /proc/$(pidof slurmd)/exe)']),
+    await exec(machine, ['sh', '-c', 'dpkg -S $(readlink /proc/$(pidof slurmd)/exe)']),
     /^clusteros-slurm:/,
   );
   const runJob = (option: string, script: string) =>

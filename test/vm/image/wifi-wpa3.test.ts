@@ -2,7 +2,8 @@
 // machine's only connection to its tailnet.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { done, until } from '../../harness/cluster/agent-service.ts';
+import { until } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import { installAccessPoint, networks, seatOf } from '../../harness/image/access-point.ts';
 import { missingForTailnetImage } from '../../harness/image/control-server.ts';
 import { writeInto } from '../../harness/image/installed.ts';
@@ -43,12 +44,12 @@ test('a Debian 13 machine that only has a WPA3 network becomes a cluster member'
   const wait = { what: 'the agent to be ready', timeoutMs: chainTimeoutMs, explain: journal };
   await until(machine, wait, () => isAgentActive(machine));
   assert.equal((await seatOf(machine))?.ssid, ssid);
-  assert.match(await done(machine, ['ip', 'route', 'get', '10.0.3.100']), / dev wlan0 /);
-  const link = await done(machine, ['wpa_cli', '-p', '/run/wpa_supplicant', '-i', 'wlan0', 'status']);
+  assert.match(await exec(machine, ['ip', 'route', 'get', '10.0.3.100']), / dev wlan0 /);
+  const link = await exec(machine, ['wpa_cli', '-p', '/run/wpa_supplicant', '-i', 'wlan0', 'status']);
   assert.match(link, /^key_mgmt=SAE$/m);
-  await done(machine, ['clusterctl', 'wait', '--for', 'leader', '--timeout', '120s'], 180_000);
+  await exec(machine, ['clusterctl', 'wait', '--for', 'leader', '--timeout', '120s'], { timeoutMs: 180_000 });
   assert.equal(await failedUnits(machine), '');
-  const version = await done(machine, ['systemctl', '--version']);
+  const version = await exec(machine, ['systemctl', '--version']);
   t.diagnostic(version.split('\n')[0] ?? '');
 });
 
@@ -59,7 +60,7 @@ test('after a reboot, the WiFi card connects, and wifi-setup has nothing to do',
   await until(machine, wait, async () => (await seatOf(machine))?.ssid === ssid);
   const agent = { what: 'the agent to be ready', timeoutMs: chainTimeoutMs, explain: journal };
   await until(machine, agent, () => isAgentActive(machine));
-  const said = await done(machine, ['journalctl', '-b', '-u', 'wifi-setup', '--no-pager', '-o', 'cat']);
+  const said = await exec(machine, ['journalctl', '-b', '-u', 'wifi-setup', '--no-pager', '-o', 'cat']);
   assert.match(said, /nothing to do/);
   assert.equal(await failedUnits(machine), '');
 });

@@ -2,7 +2,8 @@
 // boot and becomes the machine's only connection to its tailnet.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { done, until } from '../../harness/cluster/agent-service.ts';
+import { until } from '../../harness/cluster/agent-service.ts';
+import { exec } from '../../harness/exec.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import {
   authorityFile,
@@ -61,13 +62,13 @@ async function set(settings: string) {
   return await machine.run(argv, { input: settings, timeoutMs: wifiTrialTimeoutMs });
 }
 
-const settingsNow = () => done(machine, ['cat', settingsFile]);
+const settingsNow = () => exec(machine, ['cat', settingsFile]);
 
 test('a machine with WiFi settings but no WiFi card boots without errors', async () => {
   await until(machine, { what: 'the agent to be ready', timeoutMs: chainTimeoutMs, explain: journal }, () =>
     isAgentActive(machine),
   );
-  const shown = await done(machine, ['journalctl', '-b', '-u', 'wifi-setup', '--no-pager', '-o', 'cat']);
+  const shown = await exec(machine, ['journalctl', '-b', '-u', 'wifi-setup', '--no-pager', '-o', 'cat']);
   assert.match(shown, /this machine has no WiFi card/);
   assert.equal(await failedUnits(machine), '');
 });
@@ -75,10 +76,10 @@ test('a machine with WiFi settings but no WiFi card boots without errors', async
 test('a WiFi card that is plugged in after the boot connects automatically', async () => {
   await plugCard(machine);
   await untilSeatedIn(wpa2.ssid);
-  const mode = await done(machine, ['stat', '--format=%a', '/etc/netplan/60-clusteros-wifi.yaml']);
+  const mode = await exec(machine, ['stat', '--format=%a', '/etc/netplan/60-clusteros-wifi.yaml']);
   assert.equal(mode, '600\n');
-  assert.match(await done(machine, ['iw', 'reg', 'get']), /^country DE:/m);
-  assert.match(await done(machine, ['ip', 'route', 'get', '10.0.3.100']), / dev wlan0 /);
+  assert.match(await exec(machine, ['iw', 'reg', 'get']), /^country DE:/m);
+  assert.match(await exec(machine, ['ip', 'route', 'get', '10.0.3.100']), / dev wlan0 /);
 });
 
 test('chrony uses the time server that DHCP announces', async () => {
@@ -89,7 +90,7 @@ test('chrony uses the time server that DHCP announces', async () => {
 
 test('the machine can reach its tailnet over WiFi alone', async () => {
   // Restart tailscaled to drop its old connections over the cable.
-  await done(machine, ['systemctl', 'restart', 'tailscaled']);
+  await exec(machine, ['systemctl', 'restart', 'tailscaled']);
   await until(machine, { what: 'the machine to reach its tailnet over WiFi', explain: journal }, async () => {
     return (await machine.run(['node-agent', 'doctor'])).exitCode === 0;
   });
@@ -128,9 +129,9 @@ test('the machine connects to an enterprise network with a CA certificate, a use
 
 test('a WiFi card reconnects after it has been unplugged and plugged in again', async () => {
   // The access point uses the same kernel module, so stop it before unloading the module.
-  await done(machine, ['systemctl', 'stop', 'access-point']);
-  await done(machine, ['ip', 'netns', 'delete', 'air']);
-  await done(machine, ['modprobe', '-r', 'mac80211_hwsim']);
+  await exec(machine, ['systemctl', 'stop', 'access-point']);
+  await exec(machine, ['ip', 'netns', 'delete', 'air']);
+  await exec(machine, ['modprobe', '-r', 'mac80211_hwsim']);
   await until(machine, { what: 'the WiFi card to disappear' }, async () => {
     return (await machine.run(['test', '-e', '/sys/class/net/wlan0'])).exitCode !== 0;
   });
@@ -139,12 +140,12 @@ test('a WiFi card reconnects after it has been unplugged and plugged in again', 
 });
 
 test('the WiFi card disconnects when its settings file is removed', async () => {
-  await done(machine, ['rm', settingsFile]);
+  await exec(machine, ['rm', settingsFile]);
   await guide.follow('node-agent wifi apply', shellOn(machine, '/root'));
   await until(machine, { what: 'the WiFi card to disconnect' }, async () => {
     return /^Not connected/.test((await machine.run(['iw', 'dev', 'wlan0', 'link'])).stdout);
   });
-  assert.equal(await done(machine, ['ls', '/etc/netplan']), '50-clusteros-wired.yaml\n');
+  assert.equal(await exec(machine, ['ls', '/etc/netplan']), '50-clusteros-wired.yaml\n');
   const supplicant = await machine.run(['systemctl', 'is-active', 'netplan-wpa-wlan0.service']);
   assert.equal(supplicant.stdout, 'inactive\n');
   guide.assertFinished();
