@@ -12,6 +12,7 @@ const keptFilesMax = 200;
 /** A file system's clock can be this coarse, so a second change of a younger file might not show (git's "racy clean" problem). */
 const settledMs = 2000;
 
+/** The name of an errno(3), such as `ENOENT`; undefined for other errors. */
 export const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code;
 
 /** The result of a file operation; undefined if the file or folder does not exist. */

@@ -81,7 +81,8 @@ export const scratchOf = (host: Host) => keepers.getOrInsertComputed(host, () =>
 /** A folder that does not exist yet would be on it. @throws Error if a file system of the lab does not respond, or is not safe */
 async function isOnSystemDisk(host: Host): Promise<boolean> {
   if (!(await spaceAt(host, scratchFolder))) return true;
-  const [own, ...others] = [`${scratchFolder}/`, '/', '/var/lib/', '/var/spool/'];
+  const own = `${scratchFolder}/`;
+  const others = ['/', '/var/lib/', '/var/spool/'];
   const entries = await entriesAt(host, [own, ...others]);
   const entry = entries.get(own);
   if (!entry || others.some(path => entries.get(path)?.device === entry.device)) return true;

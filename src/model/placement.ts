@@ -10,6 +10,7 @@ import { type Copy, copiesOf, type Place, type StorageChange, type Volume } from
 import { isLaptop } from './tags.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
+/** Undefined if there is no such place, or its member has been removed. */
 export const memberAt = ({ nodes }: ClusterView, place: Place | undefined) =>
   nodes.find(({ id }) => id === place?.node);
 

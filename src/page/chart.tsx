@@ -59,10 +59,8 @@ export function Chart(props: Props) {
       chart?.destroy();
       chart = plot(element, { title, values, endMs, stepMs, capacity });
     };
-    const [scheme, sizes] = [
-      matchMedia('(prefers-color-scheme: dark)'),
-      new ResizeObserver(() => chart?.width !== element.clientWidth && draw()),
-    ];
+    const scheme = matchMedia('(prefers-color-scheme: dark)');
+    const sizes = new ResizeObserver(() => chart?.width !== element.clientWidth && draw());
     sizes.observe(element);
     scheme.addEventListener('change', draw);
     return () => {

@@ -93,7 +93,7 @@ async function fetch({ account, from }: Input, into: string, work: Work) {
   ];
   const result = { skipped: 0, cause: '' };
   let count = 0;
-  let failure = '';
+  let failure: string | undefined;
   const exitCode = await stream(
     ['setpriv', ...user, 'rsync', ...options, '--out-format=.', `${from}/`, `${into}/`],
     {
@@ -110,7 +110,8 @@ async function fetch({ account, from }: Input, into: string, work: Work) {
       },
     },
   );
-  if (failure !== '' || (exitCode !== 0 && !partialCodes.includes(exitCode)))
+  const hasFinished = exitCode === 0 || partialCodes.includes(exitCode);
+  if (failure || !hasFinished)
     throw new Error(
       `cannot copy the files: ${failure || result.cause || 'rsync was killed'}. A repetition continues with ${into}`,
     );

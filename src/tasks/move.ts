@@ -145,7 +145,7 @@ async function copy(
   };
   const timer = setInterval(watch, progressPollMs);
   const skipped = { entries: 0, cause: '' };
-  let failure = '';
+  let failure: string | undefined;
   let unreadable = 0;
   const exitCode = await stream(
     ['cp', '--archive', '--sparse=always', '--target-directory', into, '--', source],
@@ -164,7 +164,8 @@ async function copy(
     },
   ).finally(() => clearInterval(timer));
   if (full.signal.aborted) throw new Error(`the system disk has no room for ${basename(source)}`);
-  if (failure !== '' || unreadable > unreadableMax || (exitCode !== 0 && exitCode !== 1))
+  const hasFinished = exitCode === 0 || exitCode === 1;
+  if (failure || unreadable > unreadableMax || !hasFinished)
     throw new Error(`cannot copy ${basename(source)}: ${failure || skipped.cause || 'cp was killed'}`);
   if (skipped.entries > 0) await dropIncomplete(dirname(source), into);
   return skipped;

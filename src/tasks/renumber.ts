@@ -139,7 +139,7 @@ export async function renumber(change: InputOf<'renumber'>, work: Work): Promise
   // With -execdir and --from, a user who swaps a folder for a link gains nothing.
   const chown = ['-execdir', 'chown', '--no-dereference', `--from=${owner(from)}`, owner(to), '{}', '+'];
   let count = 0;
-  let problem = '';
+  let problem: string | undefined;
   for (const each of searches) {
     const exitCode = await stream(['find', ...each, '-printf', '\\n', ...chown], {
       env: { PATH: '/usr/bin:/bin' },
@@ -152,7 +152,7 @@ export async function renumber(change: InputOf<'renumber'>, work: Work): Promise
     // find also exits with 1 for a file that has vanished.
     if (exitCode !== 0 && exitCode !== 1) problem ||= 'find was killed';
   }
-  if (problem !== '') throw new Error(`some files keep their owner: ${problem}`);
+  if (problem) throw new Error(`some files keep their owner: ${problem}`);
   return null;
 }
 

@@ -15,11 +15,11 @@ export async function waitForRoom(
   if (!existsSync(dataDir)) return;
   const disk = logDiskOf(dataDir);
   const problem = await makeRoom(disk, dataDir);
-  if (problem === '') return;
+  if (problem === undefined) return;
   log.error({ event: 'disk.problem' }, problem);
   onStatus(problem);
   await clearAdminSocket(socket);
   const close = await refuseAll(socket, problem);
-  while ((await makeRoom(disk, dataDir)) !== '') await pause(diskCheckMs);
+  while ((await makeRoom(disk, dataDir)) !== undefined) await pause(diskCheckMs);
   close();
 }

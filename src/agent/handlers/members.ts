@@ -60,9 +60,14 @@ export function linkTo(agent: Agent, member: string): Link__Output {
   const accusers = accusersOf(agent.record(member)?.accusations ?? []);
   const isHeard = connected && (!watched || directAgoMs < directSilenceMs);
   const isSilent = accusers.includes(agent.options.id) || !isHeard;
+  const stateOfLink = (): Link__Output['state'] => {
+    if (!isHeard && !watched) return 'unwatched';
+    if (isSilent) return 'silent';
+    return lossy ? 'lossy' : 'up';
+  };
   return {
     member,
-    state: !isHeard && !watched ? 'unwatched' : isSilent ? 'silent' : lossy ? 'lossy' : 'up',
+    state: stateOfLink(),
     rttMs,
     loss,
     heardMs: heardAgoMs === undefined ? 0 : Math.max(1, Math.round(heardAgoMs)),

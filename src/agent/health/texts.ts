@@ -4,7 +4,7 @@ import type { Description, ProblemArguments, ProblemCode, ProblemOf } from '../.
 import { ageText, listed } from '../../model/text.ts';
 
 /** The members that have the same problem. `name` is the first of them. */
-type Subject = Readonly<Record<'who' | 'name' | 'is', string>>;
+type MemberWords = Readonly<Record<'who' | 'name' | 'is', string>>;
 
 const about = (check: string, state: string, text: string, fix = ''): Description => ({
   check,
@@ -29,7 +29,7 @@ export const votersText = ({ voters, votersAnswering, quorum }: ProblemArguments
 
 const ofRole =
   (state: string) =>
-  ({ service, detail, step }: ProblemArguments['role-failing'], { who }: Subject) =>
+  ({ service, detail, step }: ProblemArguments['role-failing'], { who }: MemberWords) =>
     about(
       service,
       state,
@@ -38,7 +38,7 @@ const ofRole =
     );
 
 const catalogue: {
-  readonly [Code in ProblemCode]: (args: ProblemArguments[Code], subject: Subject) => Description;
+  readonly [Code in ProblemCode]: (args: ProblemArguments[Code], words: MemberWords) => Description;
 } = {
   'no-leader': ({ why, hasQuorum }) => about('leader', 'none', why, leaderFix(hasQuorum)),
   'leader-unconfirmed': ({ why, hasQuorum }) => about('leader', 'unconfirmed', why, leaderFix(hasQuorum)),

@@ -68,9 +68,9 @@ async function keepSpare(dataDir: string, folder: string): Promise<void> {
 }
 
 /** Deletes the reserve if that is necessary to open the log. Resolves with the problem if the disk is still full; otherwise with nothing. */
-export async function makeRoom(disk: LogDisk, dataDir: string): Promise<string> {
+export async function makeRoom(disk: LogDisk, dataDir: string): Promise<string | undefined> {
   if ((await disk.freeBytes()) < diskNeededBytes) await disk.release();
   return (await disk.freeBytes()) >= diskNeededBytes
-    ? ''
+    ? undefined
     : `the disk containing the data folder ${dataDir} is full: free ${diskNeededBytes / 2 ** 20} MiB, and the agent continues. No data has been lost`;
 }

@@ -45,13 +45,14 @@ const ageOf = (view: ClusterView, key: RecordKey) => {
   return atMs === undefined ? undefined : view.wallMs - atMs;
 };
 
+/** The record of the last check if it has failed; undefined if a check has passed since. */
 export const checkFailure = (view: ClusterView) => standingFailure(view, 'check-failed', 'checked');
 
 export const isCheckDue = (view: ClusterView): boolean =>
   checkFailure(view) !== undefined || (ageOf(view, 'checked') ?? checkIntervalMs) >= checkIntervalMs;
 
 /** Changes once an hour. */
-function ageText(ms: number): string {
+function coarseAgeText(ms: number): string {
   const hours = Math.floor(ms / hourMs);
   return hours < 1 ? 'less than an hour' : hours < 72 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
 }
@@ -78,11 +79,13 @@ export function summaryOf(view: ClusterView): { readonly reason: string; readonl
     (checkAgeMs ?? sinceMs) >= checkAgeMsMax && { reason: 'backup-unchecked', detail: '' },
   ].filter(each => typeof each === 'object');
   const parts = [
-    backupAgeMs === undefined ? 'there is no backup yet' : `the last backup is ${ageText(backupAgeMs)} old`,
+    backupAgeMs === undefined
+      ? 'there is no backup yet'
+      : `the last backup is ${coarseAgeText(backupAgeMs)} old`,
     ...problems.map(({ detail }) => detail),
     !failedCheck &&
       backupAgeMs !== undefined &&
-      (checkAgeMs === undefined ? 'not read back yet' : `read back ${ageText(checkAgeMs)} ago`),
+      (checkAgeMs === undefined ? 'not read back yet' : `read back ${coarseAgeText(checkAgeMs)} ago`),
     elsewhere.length > 0 && `the homes of ${elsewhere.join(', ')} are not in /cluster, and have no backup`,
   ];
   return { reason: problems[0]?.reason ?? '', detail: parts.filter(Boolean).join('; ') };

@@ -70,6 +70,7 @@ async function openAmdCards(host: Host, { nowMs }: ClusterView): Promise<void> {
   await keepFiles(host, { [amdRules]: amdRulesText });
 }
 
+/** Undoes all changes of the upkeep on this machine. @throws ServiceError if systemd refuses */
 export async function endUpkeep(host: Host): Promise<void> {
   await writeHosts(host, []);
   await host.removeFile(amdRules);

@@ -51,12 +51,9 @@ export class Kubeconfigs implements RoleGroup {
     const report = readyReport(service, this.name);
     if (credentialsId === undefined)
       return [{ ...report, state: 'starting', detail: 'waiting for the namespaces' }];
-    const goal = JSON.stringify([
-      credentialsId,
-      users.map(({ home }) => home),
-      Math.floor(view.nowMs / refreshMs),
-    ]);
-    if (goal !== this.#last.goal)
+    const goal = JSON.stringify({ credentialsId, homes: users.map(({ home }) => home) });
+    const isRefreshDue = view.nowMs - this.#last.sinceMs >= refreshMs;
+    if (goal !== this.#last.goal || isRefreshDue)
       this.#last = {
         goal,
         sinceMs: view.nowMs,

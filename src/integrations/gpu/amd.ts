@@ -47,7 +47,7 @@ async function cardAt(host: Host, node: string): Promise<Card | undefined> {
     celsius: measured(await read(`hwmon/${sensor}/temp1_input`), 1000),
     // A processor that is newer than `isApu` still has only a small window of video memory.
     isIntegrated: isApu(`1002:${id}`) || (memoryMib !== undefined && memoryMib <= 1024),
-    problem: '',
+    problem: undefined,
   };
 }
 

@@ -18,8 +18,8 @@ export interface Card {
   readonly isDivided?: boolean;
   /** Who computes on the card outside of jobs and pods, or did so a moment ago. */
   readonly outsider?: string | undefined;
-  /** Why the card does not work, and the fix; empty if it works. The same problem must produce the same text. */
-  readonly problem: string;
+  /** Why the card does not work, and the fix; undefined if it works. The same problem must produce the same text. */
+  readonly problem: string | undefined;
 }
 
 /** Parses a measurement; undefined for texts such as `[N/A]`. */
@@ -65,7 +65,7 @@ export function memoryFeatures(cards: readonly Card[]): readonly string[] {
 export function whyWithheld(card: Card, offersIntegrated = false): string | undefined {
   if (card.isIntegrated && !offersIntegrated)
     return 'built into the processor: to offer it, run "clusterctl member share set --integrated-gpus"';
-  if (card.problem === '' && card.isDivided)
+  if (card.problem === undefined && card.isDivided)
     return 'MIG is on: turn it off with "nvidia-smi -mig 0", or write your own gres.conf';
-  return card.problem || undefined;
+  return card.problem;
 }

@@ -69,7 +69,7 @@ class Inventory {
   async #withOutsiders(cards: readonly Card[], nowMs: number): Promise<Card[]> {
     const host = this.#host;
     const has = (wanted: Card['vendor']) =>
-      cards.some(({ vendor, model, problem }) => vendor === wanted && model !== '' && problem === '');
+      cards.some(({ vendor, model, problem }) => vendor === wanted && model !== '' && problem === undefined);
     const clients = [
       ...(has('nvidia') && this.#hangs === 0 ? await nvidiaClients(host) : []),
       ...(has('amd') ? await amdClients(host) : []),

@@ -56,7 +56,7 @@ async function query(host: Host, ...more: readonly string[]) {
       busyPercent: measured(busy),
       celsius: measured(celsius),
       isDivided: mig === 'Enabled',
-      problem: /GPU is lost|requires reset|Unknown Error|ERR!/.test(row) ? lostText : '',
+      problem: /GPU is lost|requires reset|Unknown Error|ERR!/.test(row) ? lostText : undefined,
     };
   });
   return { cards, exitCode, output: `${stdout}${stderr}` };
@@ -167,7 +167,7 @@ export async function nvidiaCards(
       listed.push(...(await query(host, `--id=${id}`)).cards);
   const cards = listed.map(card => {
     const { file = card.file } = known.get(card.bus) ?? {};
-    return { ...card, file, problem: card.problem || (files.includes(file) ? '' : noFileText) };
+    return { ...card, file, problem: card.problem ?? (files.includes(file) ? undefined : noFileText) };
   });
   const unclaimed = () =>
     files.filter(file => ![...cards, ...known.values()].some(each => each.file === file));

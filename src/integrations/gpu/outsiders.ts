@@ -37,7 +37,8 @@ async function processOf(host: Host, pid: number) {
 async function isScheduled(host: Host, pid: number): Promise<boolean> {
   if (scheduled.test(await procFile(host, pid, 'cgroup'))) return true;
   // Without control groups, SLURM too knows a job's processes only by their parents.
-  for (let [at, depth] = [pid, 0]; at > 1 && depth < ancestorsMax; depth++) {
+  let at = pid;
+  for (let depth = 0; at > 1 && depth < ancestorsMax; depth++) {
     const { name, uid, parent } = await processOf(host, at);
     if (name === 'slurmstepd' && uid === '0') return true;
     at = parent;

@@ -18,6 +18,7 @@ export interface Version {
 /** A member's k3s version; undefined when it is unknown. */
 export const versionOf = ({ facts }: Pick<ViewNode, 'facts'>) => versionFrom(facts.versions?.k3s ?? '');
 
+/** Parses a version such as `v1.35.1+k3s1`; undefined for any other text. */
 export function versionFrom(text: string): Version | undefined {
   const [, minor, patch] = /^v1\.(\d+)\.(\d+)(\D|$)/.exec(text) ?? [];
   return minor === undefined || patch === undefined

@@ -40,6 +40,23 @@ const tolerate = (reason: string) => (error: unknown) => {
   if (serviceErrorFrom(error).reason !== reason) throw error;
 };
 
+/** Finishes an interrupted installation, and deletes old kernels. */
+async function repairAndTidy(host: Host): Promise<void> {
+  const { running } = await kernelsOf(host);
+  // A package that dpkg cannot configure must not block the version that fixes it. If there is none, apt reports it again.
+  const repair = () => finishInterrupted(host).catch(tolerate('package-broken'));
+  const tidy = () => removeOldKernels(host, running).catch(tolerate('package-broken'));
+  try {
+    await repair();
+  } catch {
+    // A full /boot may be why it was interrupted, so make room before the second attempt.
+    await tidy();
+    await repair();
+    return;
+  }
+  await tidy();
+}
+
 /** Repairs dpkg, makes room, and downloads what the member `name` lacks. @throws Error */
 export async function download(
   host: Host,
@@ -47,12 +64,7 @@ export async function download(
   upgrade: Upgrade,
   retry: Context['retry'],
 ): Promise<Due> {
-  const { running } = await kernelsOf(host);
-  // A package that dpkg cannot configure must not block the version that fixes it. If there is none, apt reports it again.
-  const repair = () => finishInterrupted(host).catch(tolerate('package-broken'));
-  const tidy = () => removeOldKernels(host, running).catch(tolerate('package-broken'));
-  // A full /boot may be why it was interrupted.
-  await repair().then(tidy, () => tidy().then(repair));
+  await repairAndTidy(host);
   const wanted = await lackedBy(host, name, upgrade);
   // This member may have been offline when the others fetched their package lists.
   if ((await offered(host, wanted)).length < wanted.length) await refresh(host);
@@ -60,7 +72,13 @@ export async function download(
   const changes = await planOf(host, targets);
   const rule = changes.map(each => brokenRule(each, changes)).find(Boolean);
   if (rule) throw new Error(rule);
-  await requireRoom(host, changes).catch(() => deleteDownloads(host).then(() => requireRoom(host, changes)));
+  try {
+    await requireRoom(host, changes);
+  } catch {
+    // Earlier downloads may be what fills the disk.
+    await deleteDownloads(host);
+    await requireRoom(host, changes);
+  }
   await retry(
     () => change(host, [...aptGet, 'install', '--download-only', '--no-remove', ...targets]),
     () => true,

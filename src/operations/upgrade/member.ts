@@ -299,7 +299,7 @@ async function withoutDrain(host: Host, all: readonly string[]) {
 }
 
 const workingGpus = async (host: Host, { nowMs }: ClusterView) =>
-  (await gpusOf(host).cards(nowMs, settleMs)).filter(({ problem }) => problem === '').length;
+  (await gpusOf(host).cards(nowMs, settleMs)).filter(({ problem }) => problem === undefined).length;
 
 const hasFailedKernel = async (host: Host) =>
   (await textOf(host, kernelPin))?.includes(failedKernelPrefix) === true;

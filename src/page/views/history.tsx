@@ -30,7 +30,8 @@ export function History({ query }: { readonly query: URLSearchParams }) {
   const { reply, problem } = useAnswer<readonly Event__Output[]>('history', {}, 5000);
   const isAll = query.get('show') === 'all';
   const events = (isAll ? reply : reply && notable(reply))?.toReversed() ?? [];
-  const [usual, all] = ['People and problems', 'Everything'];
+  const usual = 'People and problems';
+  const all = 'Everything';
   return (
     <>
       <div class="bar">

@@ -179,8 +179,8 @@ function podTests(declare: Declare): void {
 }
 
 function controlPlaneTests(declare: Declare): void {
-  declare('readyz returns an empty string when the API is ready', async ({ kube }) => {
-    assert.equal(await kube.readyz(), '');
+  declare('readyz returns no problem when the API is ready', async ({ kube }) => {
+    assert.equal(await kube.readyz(), undefined);
   });
 
   declare('etcdMembers lists the members, named after their nodes', async ({ kube, server, second }) => {

@@ -32,9 +32,7 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
     const most = await highWaterMark(host, view, countFile(dataDir), count);
     const mayDivide = gpus === 'pods' || (await operatorsGres(host)) !== undefined;
     const cards = all.filter(each => integratedGpus || !each.isIntegrated);
-    const byProblem = Map.groupBy(cards, each =>
-      mayDivide ? each.problem || undefined : whyWithheld(each, true),
-    );
+    const byProblem = Map.groupBy(cards, each => (mayDivide ? each.problem : whyWithheld(each, true)));
     byProblem.delete(undefined);
     const texts = [...byProblem].map(([problem, [first, ...others]]) => {
       const which = others.length > 0 ? `${others.length + 1} GPUs` : `GPU ${first?.bus || first?.file}`;
@@ -52,7 +50,7 @@ export const gresCheck: HealthCheck = {
   effect: 'drain',
   async run(host, { self }): Promise<string | undefined> {
     const broken = gpusOf(host).latest.filter(
-      ({ problem, outsider, file }) => (problem !== '' || outsider) && file !== '',
+      ({ problem, outsider, file }) => (problem !== undefined || outsider) && file !== '',
     );
     const text = broken.length === 0 ? '' : ((await operatorsGres(host)) ?? '');
     const listed = gresLines(text, self.name).flatMap(each => each.files);

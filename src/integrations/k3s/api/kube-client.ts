@@ -126,11 +126,11 @@ function kubernetesCalls(root: string) {
     await api(`DELETE ${path}`).catch(onStatus(404, undefined));
   };
   return {
-    /** Resolves with a description of the failing checks for the operator, or with an empty string if the API is ready. */
-    async readyz(): Promise<string> {
+    /** Resolves with a description of the failing checks for the operator, or with undefined if the API is ready. */
+    async readyz(): Promise<string | undefined> {
       try {
         await api('GET /readyz?verbose');
-        return '';
+        return undefined;
       } catch (error) {
         if (!(error instanceof HttpError)) throw error;
         // A failed check looks like "[-]poststarthook/start-apiserver-admission-initializer failed: reason withheld".
@@ -286,7 +286,12 @@ function podFrom({ metadata, status }: z.infer<typeof podShape>): KubePod {
     deletionTimestamp === undefined
       ? ['Succeeded', 'Failed'].includes(status.phase)
       : metadata.deletionGracePeriodSeconds === 0;
-  const kind = hasEnded ? 'ended' : isBound ? 'bound' : owner ? 'movable' : 'bare';
+  const kindOfPod = (): KubePod['kind'] => {
+    if (hasEnded) return 'ended';
+    if (isBound) return 'bound';
+    return owner ? 'movable' : 'bare';
+  };
+  const kind = kindOfPod();
   if (deletionTimestamp === undefined) return { namespace, name, uid, kind, leaving: false };
   return { namespace, name, uid, kind, leaving: true, dueAtMs: Date.parse(deletionTimestamp) };
 }

@@ -55,7 +55,8 @@ export function objectClient(root = '') {
       items: z.array(item),
       metadata: z.object({ continue: z.string().default('') }),
     });
-    for (let [pages, next] = [0, '']; pages === 0 || (next !== '' && pages < pagesMax); pages += 1) {
+    let next = '';
+    for (let pages = 0; pages === 0 || (next !== '' && pages < pagesMax); pages += 1) {
       const query = `${path.includes('?') ? '&' : '?'}limit=${limit}&continue=${encodeURIComponent(next)}`;
       const page = await request(`GET ${path}${query}`, undefined, shape);
       yield* page.items;

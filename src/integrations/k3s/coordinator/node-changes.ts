@@ -30,6 +30,7 @@ export interface Draining {
   readonly isCordonOnly?: true;
 }
 
+/** Why the node takes no new pods; undefined if it does. */
 export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining | undefined {
   if (drain && !drain.isCordonOnly) return { reason: drain.reason, forceAtMs: drain.requeueAtMs };
   if (leaveOf(view, id)) return { reason: "this node's role is being unassigned", forceAtMs: 0 };

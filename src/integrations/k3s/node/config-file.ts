@@ -94,6 +94,7 @@ function shareLine({ member, share }: Place): string {
   return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi", "pod-max-pids=${podPidsMax}"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;
 }
 
+/** The line of config.yaml that limits the pods to their share of the machine; undefined if there is none. */
 export const shareLineOf = (text: string): string | undefined => /^kubelet-arg\+: .*/m.exec(text)?.[0];
 
 /** The URL of the Kubernetes API on a server. */

@@ -88,7 +88,7 @@ export class PodShare {
     const granted = this.#granted;
     const own = nodeOf(view, view.self.id);
     if (!granted || !own) return report;
-    const unconfined = await confineCores(host, granted).then(() => '', messageOf);
+    const unconfined = await confineCores(host, granted).then(() => undefined, messageOf);
     const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusComment);
     const marked = hasRuntime ? withConditions(report, 'gpus-for-pods') : report;
     const warning = (reason: string, detail: string) =>

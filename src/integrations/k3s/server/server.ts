@@ -40,7 +40,7 @@ interface Pass extends OwnK3s {
   readonly isCoordinator: boolean;
   readonly isLeaving: boolean;
   /** Why the local Kubernetes API is unavailable; empty if it is available. */
-  readonly problem: string;
+  readonly problem: string | undefined;
   readonly node: KubeNode | undefined;
 }
 
@@ -94,7 +94,7 @@ export class K3sServer {
       return { problem: 'the Kubernetes API is not accepting connections yet', node: undefined };
     try {
       const problem = await this.#kube.readyz();
-      return { problem, node: problem === '' ? await this.#kube.node(self.name) : undefined };
+      return { problem, node: problem === undefined ? await this.#kube.node(self.name) : undefined };
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error;
       return { problem: error.message, node: undefined };
@@ -108,7 +108,7 @@ export class K3sServer {
     // k3s keeps its own copy of the token that it last used to decrypt or encrypt the datastore.
     const kept = (await textOf(host, files.keptToken))?.trim() ?? present;
     const isRekeyed = kept === undefined || secretIn(kept) === secretIn(token) || isReencrypted(pass.view);
-    if (!isRekeyed && isCoordinator && problem === '')
+    if (!isRekeyed && isCoordinator && problem === undefined)
       return action('configure', 'replace the k3s server token', async () => {
         await this.#replaceToken(host, secretIn(token));
         await writeServerFiles(host, token, text);
@@ -159,7 +159,7 @@ export class K3sServer {
     }
     const key = `${pass.config} ${assignment.token}`;
     const life = { running, key, output: await logOf(host, 'server'), nowMs: view.nowMs };
-    const fix = problem === '' ? undefined : this.#fix(pass, life);
+    const fix = problem === undefined ? undefined : this.#fix(pass, life);
     if (fix) return fix;
     if (!running) {
       // Do not start a leaving server that has no datastore, because k3s would rejoin etcd while the coordinator is removing the member.
@@ -178,9 +178,9 @@ export class K3sServer {
         await restarts.launch(life, () => startK3s(host, 'server'));
       });
     }
-    if (problem === '' && !node && !isLeaving && restarts.lacksNode(life))
+    if (problem === undefined && !node && !isLeaving && restarts.lacksNode(life))
       return action('ready', 'restart k3s: the node was deleted from Kubernetes', this.#stop);
-    throw new Waiting(problem === '' ? 'ready' : 'answering', restarts.progress(life, problem || why));
+    throw new Waiting(problem === undefined ? 'ready' : 'answering', restarts.progress(life, problem ?? why));
   }
 
   /** The step that fixes the failure reported in the k3s log; undefined if there is nothing to fix now. */

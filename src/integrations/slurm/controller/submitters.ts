@@ -21,6 +21,7 @@ export async function queuedJobs(
   return [...lines].map(line => line.split(' ')).map(([uid, id = '']) => ({ uid: Number(uid), id }));
 }
 
+/** Returns a maintenance step that tells job-submit.lua whose jobs to refuse. The step rejects if it cannot write that list. */
 export function submitterWatch(counterparts: Counterparts) {
   /** A member that does not answer still has the accounts that it had. */
   const survey = new Map<string, readonly Account[]>();

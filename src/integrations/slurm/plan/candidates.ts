@@ -9,6 +9,7 @@ import { controllersMax } from '../limits.ts';
 import { service } from '../names.ts';
 import { releaseOf, versionOf } from './versions.ts';
 
+/** Undefined until the leader has chosen the first controller. */
 export function controllerAssignment({ assignments }: ClusterView): Assignment | undefined {
   return assignments.find(assignment => assignment.service === service && assignment.role === 'controller');
 }
@@ -30,6 +31,7 @@ export function isControllerReady(view: ClusterView): boolean {
 
 export const canAccount = ({ capabilities }: ViewNode) => capabilities.includes('slurm-accounting');
 
+/** The UID of the account slurm; undefined if the member has not reported one. */
 export const slurmUidOf = (node: ViewNode | undefined) => node?.facts.slurmUid;
 
 /**
@@ -69,8 +71,13 @@ export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
     .toSorted()
     .at(-1);
   const release = controllerAssignment(view) ? holder && releaseIn(holder) : newest;
+  const suitsRelease = (node: ViewNode) => {
+    const own = releaseIn(node);
+    const isUnknown = release === undefined || own === undefined;
+    return isUnknown || own === release;
+  };
   const others = able
-    .filter(node => node !== holder && (release ?? releaseIn(node)) === (releaseIn(node) ?? release))
+    .filter(node => node !== holder && suitsRelease(node))
     .filter(node => uidProblem(view, node) === undefined);
   return [
     ...(holder ? [holder] : []),

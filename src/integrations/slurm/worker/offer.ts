@@ -109,7 +109,7 @@ async function operatorsLines(
     });
   }
   if (!detects(text) || lines.some(({ name }) => name === 'gpu')) return lines;
-  const isDivided = gpusOf(host).latest.some(each => each.isDivided && each.problem === '');
+  const isDivided = gpusOf(host).latest.some(each => each.isDivided && each.problem === undefined);
   const listed = isDivided
     ? (await host.run('nvidia-smi', ['-L'], { timeoutMs: commandTimeoutMs })).stdout
     : '';

@@ -72,7 +72,8 @@ export async function missingWorkerStep(
     controller.id === view.self.id
       ? (await pidOf(host, slurmctld)) !== undefined
       : (await runsWithKey(controller, key, counterparts)) === false;
-  if (!(await hasKey(host, key)) && (await mungeAnswers(host)) && (await isEarly()))
+  const runsWithOldKey = !(await hasKey(host, key)) && (await mungeAnswers(host));
+  if (runsWithOldKey && (await isEarly()))
     return waiting('munge', `waiting for the controller on ${controller.name} to change its munge key`);
   const first = await missingMungeStep(host, key, mutex);
   if (first) return first;

@@ -122,7 +122,7 @@ test('the failing readiness checks are named while the API is starting', async t
   const text = '[+]ping ok\n[-]etcd failed: reason withheld\n[-]informer-sync failed: reason withheld\n';
   const starting = await clientFor(t, answering(500, text));
   assert.equal(await starting.readyz(), 'the Kubernetes API is starting: etcd, informer-sync');
-  assert.equal(await (await clientFor(t, answering(200, '[+]ping ok\n'))).readyz(), '');
+  assert.equal(await (await clientFor(t, answering(200, '[+]ping ok\n'))).readyz(), undefined);
 });
 
 test('a change of a node is a merge patch with the changed fields only', async t => {

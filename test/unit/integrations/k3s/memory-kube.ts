@@ -133,7 +133,7 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
     bookingOn: async () => ({ cores: 0, memoryMib: kube.bookedMib, gpus: false }),
     async readyz() {
       api();
-      return '';
+      return undefined;
     },
     sandboxFailures: async () => api().sandboxFailures,
     lacksDns: async () => api().lacksDns,
