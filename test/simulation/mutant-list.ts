@@ -407,6 +407,14 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'return !server || isWaiting ?',
     },
   ],
+  'src/model/time.ts': [
+    {
+      name: 'the age of a timestamp follows a jump of the wall clock',
+      caughtBy: 'S110',
+      from: 'wallMs - clockJumpMs(timestampMs) - timestampMs',
+      to: 'wallMs - timestampMs',
+    },
+  ],
   'src/operations/upgrade/rollout.ts': [
     {
       name: 'an upgrade waits for a member that stays off',

@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import './clock-scenarios.ts';
+import './limit-scenarios.ts';
 import './fleet-scenarios.ts';
 import './k3s-scenarios.ts';
 import { type Finished, type Scenario, scenarios } from './scenario.ts';

@@ -48,8 +48,10 @@ export function clusterViewFrom(
   const { options, membership, consensus } = context;
   const { state, configuration } = consensus;
   const self = membership.self();
-  // Only the leader asks for the age of a step, but any member may lead next. So each notes the time as soon as it learns of the step.
-  for (const { atMs } of Object.values(state.upgrade?.members ?? {})) clocks.clockJumpMs(atMs);
+  const isCurrent = roleLease.leftMs() > 0;
+  // Only the leader asks for the age of a step, but any member may lead next. So each notes the time as soon as it learns of the step,
+  // unless it has no contact yet: after a boot, its clock may still be wrong.
+  if (isCurrent) for (const { atMs } of Object.values(state.upgrade?.members ?? {})) clocks.clockJumpMs(atMs);
   const nodes = Object.values(state.nodes).map(({ id, name, admittedAt }): ViewNode => {
     const record = membership.record(id);
     const drain = state.drains[id];
@@ -76,7 +78,7 @@ export function clusterViewFrom(
     self: { id: self.id, name: nameOf(self.id, state, self), ip: hostOf(self.address) },
     nodes: nodes.sort((a, b) => (a.id < b.id ? -1 : 1)),
     ...clocks,
-    isCurrent: roleLease.leftMs() > 0,
+    isCurrent,
     secretNames: Object.keys(state.secrets).sort(),
     roleLease,
     secret: name => {

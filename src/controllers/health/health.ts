@@ -40,13 +40,7 @@ export function healthController({
   ];
   const runner = new CheckRunner(async host => [...builtIn, ...(await scriptChecks(host, configDir))]);
   const upkeep = upkeepGroup(peers, currentView);
-  const onMember = (group: RoleGroup, rest: Partial<RoleGroup>): RoleGroup => ({
-    ...rest,
-    name: group.name,
-    async pass(host, view, onReport) {
-      return view.nodes.some(({ id }) => id === view.self.id) ? group.pass(host, view, onReport) : [];
-    },
-  });
+
   return {
     name: service,
 
@@ -57,6 +51,17 @@ export function healthController({
       ...connectRequest(currentView),
       'health.acceptGpus': async host => acceptGpus(host, await currentView(), dataDir),
     },
-    roleGroups: [onMember(runner, { needsPassSoon: () => runner.needsPassSoon() }), onMember(upkeep, upkeep)],
+    roleGroups: [
+      { name: runner.name, needsPassSoon: () => runner.needsPassSoon(), pass: onceAdmitted(runner) },
+      { ...upkeep, pass: onceAdmitted(upkeep) },
+    ],
   } satisfies Controller;
+}
+
+/** The group's pass, which does nothing until this machine is a member. */
+function onceAdmitted(group: RoleGroup): RoleGroup['pass'] {
+  return async (host, view, onReport) => {
+    const isMember = view.nodes.some(({ id }) => id === view.self.id);
+    return isMember ? await group.pass(host, view, onReport) : [];
+  };
 }

@@ -133,11 +133,11 @@ async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void
   if (!(await host.listFolder('/run/dbus')).includes('system_bus_socket')) return;
   const own = nodes.find(({ id }) => id === self.id);
   // A laptop must sleep when its lid is closed.
-  const isFree =
+  const maySleep =
     own !== undefined && (isLaptop(own) || (isEvacuating(own) && own.drain?.phase === 'drained'));
-  const isHeld = await isActive(host, inhibitorUnit);
-  if (isFree && isHeld) await systemctl(host, 'stop', inhibitorUnit);
-  if (isFree || isHeld) return;
+  const hasLock = await isActive(host, inhibitorUnit);
+  if (maySleep && hasLock) await systemctl(host, 'stop', inhibitorUnit);
+  if (maySleep || hasLock) return;
   const why = `--why=The cluster is using this machine. To suspend it, first run: clusterctl member drain ${self.name}`;
   const lock = [
     'systemd-inhibit',

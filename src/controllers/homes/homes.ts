@@ -180,6 +180,7 @@ async function refusalOf(
 ): Promise<string | undefined> {
   if (isPath(storage)) return await sharingProblem(host, view, counterparts, { path: storage, isDryRun });
   if (storage !== 'replicated' || able > 0) return undefined;
-  const why = (await softwareObstacle(host)) || (await systemDiskObstacle(host));
-  return `no member can store the shared folders${why && `: ${view.self.name} ${why}`}`;
+  const why = (await softwareObstacle(host)) ?? (await systemDiskObstacle(host));
+  const refusal = 'no member can store the shared folders';
+  return why === undefined ? refusal : `${refusal}: ${view.self.name} ${why}`;
 }

@@ -57,8 +57,8 @@ export async function whyOccupied(
 /** Says that a job would not find its memory, because a program that the owner has left running uses it; undefined otherwise. */
 export async function whyFull(host: Host, view: ClusterView, own: ViewNode): Promise<string | undefined> {
   const shares = sharesOf(view, own);
-  const mib = shares ? shares.logins.memoryMib + shares.desktop.memoryMib : Number.POSITIVE_INFINITY;
-  return (await usedMib(host)) < crowdedShare * mib
-    ? undefined
-    : `its desktop and its logins need the memory`;
+  if (!shares) return undefined;
+  const reservedMib = shares.logins.memoryMib + shares.desktop.memoryMib;
+  const isCrowded = (await usedMib(host)) >= crowdedShare * reservedMib;
+  return isCrowded ? 'its desktop and its logins need the memory' : undefined;
 }

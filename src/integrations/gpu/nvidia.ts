@@ -148,7 +148,7 @@ export async function nvidiaCards(
   const files = (await host.listFolder('/dev'))
     .filter(name => /^nvidia\d+$/.test(name))
     .map(name => `/dev/${name}`);
-  const unnamed = (file: string, problem: string): Card => ({
+  const unnamed = (file: string, problem: string | undefined): Card => ({
     vendor: 'nvidia',
     bus: '',
     model: '',
@@ -156,7 +156,7 @@ export async function nvidiaCards(
     problem,
   });
   // A driver can be installed without nvidia-smi. Its device files are then all that is known.
-  if (!hasTool && (files.length > 0 || pci.length === 0)) return files.map(file => unnamed(file, ''));
+  if (!hasTool && (files.length > 0 || pci.length === 0)) return files.map(file => unnamed(file, undefined));
   const known = wasKilled(all) ? new Map<string, Partial<Card>>() : await knownToDriver(host);
   const listed = [...all.cards];
   const buses = new Set([...pci.map(({ bus }) => bus), ...known.keys()]);

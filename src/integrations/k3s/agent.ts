@@ -10,7 +10,7 @@ import { Waiting } from '../../reconcile/reconciler.ts';
 import { action, type Step } from '../../reconcile/step.ts';
 import { ownStatus } from './api/member-requests.ts';
 import { caSecret, files, roles } from './names.ts';
-import { agentConfig, essenceOf, joinLineOf, urlOf } from './node/config-file.ts';
+import { agentConfig, joinLineOf, restartSettingsOf, urlOf } from './node/config-file.ts';
 import { fixedByCoordinator } from './node/failures.ts';
 import { FlannelWatch } from './node/flannel.ts';
 import { writeInstallation } from './node/installation-record.ts';
@@ -50,15 +50,16 @@ export class K3sAgent {
     if (installation?.kind !== 'agent' || installation.token !== assignment.token || !hasToken)
       return this.#admission(view, assignment, 'ask the coordinator to admit this node');
     const text = agentConfig(own, settingsIn(view), joins);
-    const startedWith = essenceOf(text);
+    const wanted = restartSettingsOf(text);
     // Until the node has joined, also rewrite the configuration if the server address changes. Otherwise, k3s would keep trying the old
     // address.
-    if (traces.isNode ? startedWith !== essenceOf(config) : text !== config)
+    const isOutdated = traces.isNode ? wanted !== restartSettingsOf(config) : text !== config;
+    if (isOutdated)
       return action('configure', `write ${files.config}`, async () => {
         await writeConfig(host, text);
         if (!traces.isNode) await this.#stop(host);
       });
-    if (running && installation.startedWith !== startedWith)
+    if (running && installation.startedWith !== wanted)
       return action('start', 'restart k3s with the new settings', this.#stop);
     const status = running ? await ownStatus(view, counterparts) : undefined;
     const isLost = await this.#flannel.isDue(host, view, restarts, status?.ready === true);
@@ -81,14 +82,15 @@ export class K3sAgent {
           clusterId,
           kind: 'agent',
           token: assignment.token,
-          startedWith,
+          startedWith: wanted,
         });
         await restarts.launch(life, () => startK3s(host, 'agent'));
       });
     if (status?.isThere === false && restarts.lacksNode(life))
       return action('ready', 'restart k3s: the node was deleted from Kubernetes', this.#stop);
-    const why = status?.isThere ? `the node is not ready: ${status.why}` : 'the node is not registered yet';
-    throw new Waiting('ready', restarts.progress(life, status ? why : 'the coordinator is not responding'));
+    if (!status) throw new Waiting('ready', restarts.progress(life, 'the coordinator is not responding'));
+    const why = status.isThere ? `the node is not ready: ${status.why}` : 'the node is not registered yet';
+    throw new Waiting('ready', restarts.progress(life, why));
   }
 
   /** Stops k3s, so that the next pass starts it again. */

@@ -60,8 +60,9 @@ export function expiryOf(
       why: 'its Tailscale key has expired, so no member can reach it',
       fix: 'run "tailscale up" at its console; disabling key expiry now will not help',
     };
-  // Go's zero time (year 1) means that the key never expires.
-  if (!self || !(expiresAtMs > 0)) return undefined;
+  // A key that never expires has no time, or Go's zero time (year 1).
+  const neverExpires = Number.isNaN(expiresAtMs) || expiresAtMs <= 0;
+  if (!self || neverExpires) return undefined;
   return {
     leftDays: (expiresAtMs - nowMs) / (24 * 3600_000),
     why: `its Tailscale key expires on ${self.KeyExpiry.slice(0, 10)}, and it then drops out of the cluster`,

@@ -84,6 +84,8 @@ function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
     }
     await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
     await host.writeFile(begunFile, name, { mode: 0o600 });
+    // The time in which the member must return begins now.
+    due = { name, sinceMs: view.nowMs };
     await requestReboot(host, name);
     return {};
   }

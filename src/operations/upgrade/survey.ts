@@ -70,16 +70,9 @@ export async function canBootOnce(host: Host): Promise<boolean> {
 
 /** Our packages wait while their server is off, so that they do not hold back the distribution's. */
 function withoutOurs(updates: readonly Change[]) {
-  const names = updates
-    .map(({ name }) => name)
-    .filter(isOurs)
-    .join(', ');
-  return {
-    available: updates.filter(({ name }) => !isOurs(name)),
-    note:
-      names &&
-      `the update of ${names} ${leftOutText}, because the server of the release does not answer: is "make serve" running?`,
-  };
+  const ours = updates.map(({ name }) => name).filter(isOurs);
+  const note = `the update of ${ours.join(', ')} ${leftOutText}, because the server of the release does not answer: is "make serve" running?`;
+  return { available: updates.filter(({ name }) => !isOurs(name)), note: ours.length > 0 ? note : undefined };
 }
 
 async function copyWarning(
@@ -100,7 +93,7 @@ export async function survey(host: Host, view: ClusterView, isSecurityOnly: bool
   const { problem: stale, isReleaseOff } = await refreshAll(host);
   const all = await pendingUpdates(host);
   const wanted = isSecurityOnly ? await securityUpdates(host) : all;
-  const { available, note } = isReleaseOff ? withoutOurs(wanted) : { available: wanted, note: '' };
+  const { available, note } = isReleaseOff ? withoutOurs(wanted) : { available: wanted, note: undefined };
   // apt adds what the security updates depend on.
   const changes = isSecurityOnly
     ? await simulate(host, 'install', '--no-remove', ...available.map(targetOf))

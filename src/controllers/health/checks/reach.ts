@@ -22,10 +22,11 @@ export function reachCheck(counterparts: Counterparts): HealthCheck {
       const other = others[turn % others.length];
       if (!other) return undefined;
       const ask = (port: number) => counterparts.ask(other, 'health.connect', { port }, 2 * connectTimeoutMs);
-      const isReached = await withListener(self.ip, ask);
-      if (!isReached) turn += 1;
+      const answer = await withListener(self.ip, ask);
+      if (answer === true) return undefined;
+      turn += 1;
       // Without an answer, the network is at fault, and the membership reports that.
-      if (isReached !== false) return undefined;
+      if (answer === undefined) return undefined;
       const network = networkOf(nodes.map(({ ip }) => ip));
       return await firewallAdvice(host, host.interfaceWith(self.ip) ?? '', network);
     },

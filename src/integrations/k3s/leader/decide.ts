@@ -35,7 +35,7 @@ import {
   serversWanted,
   wantedRole,
 } from '../view.ts';
-import { hasFailedBefore, mayLose, replaceable, unjoinableServers } from './failed-joins.ts';
+import { hasFailedBefore, mayLose, serverToReplace, unjoinableServers } from './failed-joins.ts';
 import { leaveDecisions } from './leave.ts';
 import { recoveryDecisions } from './recovery.ts';
 
@@ -47,8 +47,10 @@ export function decideK3s(view: ClusterView): Decision[] {
   return [...tokens, ...decisions, ...joinsOf(view, service, { partsOf, isPermanent })];
 }
 
-const partsOf = (role: string) =>
-  ({ [roles.coordinator]: coordinatorParts, [roles.server]: serverParts })[role] ?? agentParts;
+function partsOf(role: string): readonly string[] {
+  if (role === roles.coordinator) return coordinatorParts;
+  return role === roles.server ? serverParts : agentParts;
+}
 
 function roleDecisions(view: ClusterView): Decision[] {
   if (!view.secretNames.includes(caSecret)) return founding(view);
@@ -97,7 +99,9 @@ function coordinatorMoves(view: ClusterView): Decision[] {
   const isOut = server?.report?.state === 'starting' && server.report.step === 'admission';
   const isFailing = [coordinator, server].some(each => each?.report?.state === 'failing');
   const isGone = ({ state, awayMs }: ViewNode) => state === 'left' || awayMs >= coordinatorAwayMs;
-  if (server && !isGone(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
+  const isEligible = server !== undefined && mayCoordinate(server.member) && !isGone(server.member);
+  const isBroken = isFailing || isOut;
+  if (isEligible && !isBroken) return [];
   const successors = readyServers(view).filter(
     member => member.id !== coordinator?.node && member.state === 'alive' && mayCoordinate(member),
   );
@@ -141,11 +145,13 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
   const unwanted = others.filter(({ member }) => !mayStay(view, member));
   if (unwanted.length > 0) return unwanted;
   const unjoinable = unjoinableServers(view);
-  const leaver =
-    servers.length > serversWanted(view)
-      ? (unjoinable[0] ?? others.find(({ member }) => !isHere(member)) ?? others.at(-1))
-      : replaceable(view, unjoinable);
-  return leaver ? [leaver] : [];
+  if (servers.length > serversWanted(view)) {
+    const unreachable = others.filter(({ member }) => !isHere(member));
+    const leastUsefulFirst = [...unjoinable, ...unreachable, ...others.toReversed()];
+    return leastUsefulFirst.slice(0, 1);
+  }
+  const replaced = serverToReplace(view, unjoinable);
+  return replaced ? [replaced] : [];
 }
 
 /**
@@ -156,15 +162,15 @@ function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);
   const agents = new Set(holdersOf(view, roles.agent).map(({ node }) => node));
   const unjoinable = unjoinableServers(view);
-  const replaced = replaceable(view, unjoinable);
+  const replaced = serverToReplace(view, unjoinable);
   if (unjoinable.length > 0 && !replaced) return [];
   const staying = servers.filter(({ node }) => node !== replaced?.node && !leaveOf(view, node));
-  const rank = (member: ViewNode) =>
-    (hasFailedBefore(view, member.id) ? 2 : 0) +
-    (agents.has(member.id) && wantedRole(view, member) !== 'server' ? 1 : 0);
+  const failures = (member: ViewNode) => Number(hasFailedBefore(view, member.id));
+  // An agent that an operator wants as a server is drained in any case.
+  const drains = (member: ViewNode) => Number(agents.has(member.id) && wantedRole(view, member) !== 'server');
   return serverCandidates(view)
     .filter(member => !servers.some(({ node }) => node === member.id))
-    .toSorted((a, b) => rank(a) - rank(b))
+    .toSorted((a, b) => failures(a) - failures(b) || drains(a) - drains(b))
     .slice(0, Math.max(0, serversWanted(view) - staying.length));
 }
 

@@ -62,7 +62,7 @@ export function hasFailedBefore(view: ClusterView, id: string): boolean {
  * Returns a server to replace, but only if there are enough server candidates that have not failed before. Otherwise, two failing members
  * could replace each other forever, or the cluster could grow from one server to two, which is less reliable.
  */
-export function replaceable(view: ClusterView, unjoinable: readonly Holder[]): Holder | undefined {
+export function serverToReplace(view: ClusterView, unjoinable: readonly Holder[]): Holder | undefined {
   const servers = holdersOf(view, roles.server);
   const fresh = serverCandidates(view).filter(
     ({ id }) => !servers.some(({ node }) => node === id) && !hasFailedBefore(view, id),

@@ -38,11 +38,11 @@ export const apiServerFlags: readonly string[] = [
   'etcd-compaction-interval=1m',
 ];
 
-/** @param joins URL of a server to join, or `found` for the first server, which creates the cluster */
+/** @param joins URL of a server to join, or `cluster-init` for the first server, which creates the cluster */
 export function serverConfig(place: Place, settings: K3sSettings, joins: string): string {
   const { ip, name } = place.member;
   return textOf(place, {
-    ...(joins === 'found' ? { 'cluster-init': true } : { server: joins }),
+    ...(joins === 'cluster-init' ? { 'cluster-init': true } : { server: joins }),
     'token-file': files.serverToken,
     ...common(place, settings),
     'advertise-address': ip,
@@ -101,18 +101,18 @@ export const shareLineOf = (text: string): string | undefined => /^kubelet-arg\+
 export const urlOf = (ip: string) => `https://${ip}:${apiPort}`;
 
 /**
- * Returns the URL of the server to join, or `found` if the configuration tells k3s to create the cluster. Once the server is an etcd
+ * Returns the URL of the server to join, or `cluster-init` if the configuration tells k3s to create the cluster. Once the server is an etcd
  * member, k3s ignores both settings.
  */
 export function joinLineOf(text: string): string | undefined {
-  return /^cluster-init: true$/m.test(text) ? 'found' : /^server: (\S+)$/m.exec(text)?.[1];
+  return /^cluster-init: true$/m.test(text) ? 'cluster-init' : /^server: (\S+)$/m.exec(text)?.[1];
 }
 
 /**
  * Returns only the settings that require a k3s restart when they change. Omits the server to join and the node's labels and taints, because
  * k3s uses them only once.
  */
-export function essenceOf(text: string): string {
+export function restartSettingsOf(text: string): string {
   // List entries follow their key on indented lines.
   return text.replace(/^(server|cluster-init|node-label|node-taint):.*\n( .*\n)*/gm, '');
 }

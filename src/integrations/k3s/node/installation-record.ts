@@ -12,7 +12,7 @@ const shape = z.object({
   kind: z.enum(['server', 'agent']),
   /** Token of the role assignment under which this node was admitted. */
   token: z.int(),
-  /** Identifies the settings that k3s last started with (agent: `essenceOf`, server: `startedWithOf`); empty before the first start. */
+  /** Identifies the settings that k3s last started with (agent: `restartSettingsOf`, server: `startedWithOf`); empty before the first start. */
   startedWith: z.string(),
   /** ID of the last recovery operation that this server completed. */
   recovered: z.int().optional(),

@@ -19,12 +19,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const storage = storageInUse(view);
   if (storage === undefined) return undefined;
   const present = await textOf(host, files.homeManifest);
-  // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is for the provisioner's
-  // helper pod and includes a shell. No images are found if an operator has disabled the built-in provisioner.
-  const component = storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
-  const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(
-    ([, image]) => image,
-  );
+  const [provisioner, helper] = storage === 'none' ? [] : await builtInImages(host);
   const isOffered = provisioner !== undefined && helper !== undefined;
   const text = `${confMark}\n${isOffered ? manifest(provisioner, helper) : ''}`;
   if (present === text || (present === undefined && !isOffered)) return undefined;
@@ -33,6 +28,15 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const problem = isOffered ? await checkFolder(host) : undefined;
   if (problem === undefined) await host.writeFile(files.homeManifest, text, { mode: 0o600 });
   return problem;
+}
+
+/**
+ * The images of k3s's own provisioner and of its helper pod, which includes a shell. They are available wherever k3s is installed. Empty if
+ * an operator has disabled that provisioner.
+ */
+async function builtInImages(host: Host): Promise<readonly string[]> {
+  const builtInManifest = await textOrEmpty(host, files.localStorage);
+  return [...builtInManifest.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(([, image = '']) => image);
 }
 
 /**

@@ -104,7 +104,7 @@ async function prepareServer(host: Host, view: ClusterView, snapshot: string): P
   if (secret === undefined)
     throw new ServiceError('no-snapshot', `cannot read the snapshot ${snapshot}`, { hasWaited: true });
   const token = `${present.slice(0, present.lastIndexOf(':') + 1)}${secret}`;
-  await writeServerFiles(host, token, serverConfig(placeOf(host, view), settingsIn(view), 'found'));
+  await writeServerFiles(host, token, serverConfig(placeOf(host, view), settingsIn(view), 'cluster-init'));
   // A restore requires k3s's own token file, even if the configuration specifies a different token file (k3s, pkg/cli/server).
   await writeSecret(host, files.keptToken, token);
 }

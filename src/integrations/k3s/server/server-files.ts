@@ -5,7 +5,7 @@ import type { Host } from '../../../host/host.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { formerTokensMax } from '../limits.ts';
 import { caSecret, files, serverToken } from '../names.ts';
-import { essenceOf } from '../node/config-file.ts';
+import { restartSettingsOf } from '../node/config-file.ts';
 import { writeConfig, writeSecret } from '../node/local-k3s.ts';
 
 export const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
@@ -25,7 +25,7 @@ export const secretIn = (token: string): string => token.slice(token.lastIndexOf
 
 /** Returns a fingerprint of a server's settings and token. The server must restart when either changes. */
 export const startedWithOf = (config: string, token: string): string =>
-  `${essenceOf(config)}# token ${sha256(secretIn(token)).slice(0, 8)}\n`;
+  `${restartSettingsOf(config)}# token ${sha256(secretIn(token)).slice(0, 8)}\n`;
 
 /** @param config the text of the settings file */
 export async function writeServerFiles(host: Host, token: string, config: string): Promise<void> {

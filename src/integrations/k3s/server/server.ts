@@ -7,7 +7,7 @@ import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
-import type { ClusterView } from '../../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { action, type Step } from '../../../reconcile/step.ts';
 import type { Kube, KubeNode } from '../api/kube-client.ts';
@@ -15,7 +15,7 @@ import { isRoleConfirmed } from '../api/member-requests.ts';
 import { resetDatastore, setAside } from '../datastore/datastore.ts';
 import { k3sDisruptions } from '../leader/availability.ts';
 import { apiPort, caSecret, files, folders, roles, serverLabels, serverToken } from '../names.ts';
-import { essenceOf, joinLineOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
+import { joinLineOf, restartSettingsOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
 import { FlannelWatch } from '../node/flannel.ts';
 import { writeInstallation } from '../node/installation-record.ts';
@@ -39,7 +39,7 @@ interface Pass extends OwnK3s {
   readonly isFirst: boolean;
   readonly isCoordinator: boolean;
   readonly isLeaving: boolean;
-  /** Why the local Kubernetes API is unavailable; empty if it is available. */
+  /** Why the local Kubernetes API is unavailable; undefined if it is available. */
   readonly problem: string | undefined;
   readonly node: KubeNode | undefined;
 }
@@ -71,7 +71,7 @@ export class K3sServer {
     if (isFirst && !isCoordinator)
       throw new Waiting('admission', 'waiting for the first server, which creates the cluster');
     const own = await inspect(host, view, this.#means, 'server');
-    const { running, traces, config } = own;
+    const { running } = own;
     if (!running && !(await isRoleConfirmed(view, counterparts, assignment.token)))
       throw new Waiting('start', 'waiting for a leader to confirm that this node is still a server');
     const isLeaving = leaveOf(view, view.self.id) !== undefined;
@@ -79,11 +79,7 @@ export class K3sServer {
     const pass = { view, assignment, token, isFirst, isCoordinator, isLeaving, ...own, ...state };
     const why = whyAdmission(pass);
     if (why !== undefined) return this.#admission(pass, why);
-    const other = readyServers(view).find(({ id }) => id !== view.self.id);
-    // Reuse the old join setting only if a datastore exists. Without a datastore, the setting would make k3s create another cluster or join
-    // a former server.
-    const former = traces.isMember ? joinLineOf(config) : undefined;
-    const joins = isFirst ? 'found' : other ? urlOf(other.ip) : former;
+    const joins = isFirst ? 'cluster-init' : serverToJoin(pass);
     if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
     const text = serverConfig(own, settingsIn(view), joins);
     return (await this.#configuration(host, pass, text, joins)) ?? (await this.#run(host, pass, text));
@@ -107,17 +103,22 @@ export class K3sServer {
     const present = (await textOf(host, files.serverToken))?.trim();
     // k3s keeps its own copy of the token that it last used to decrypt or encrypt the datastore.
     const kept = (await textOf(host, files.keptToken))?.trim() ?? present;
-    const isRekeyed = kept === undefined || secretIn(kept) === secretIn(token) || isReencrypted(pass.view);
-    if (!isRekeyed && isCoordinator && problem === undefined)
+    const usesOldToken = kept !== undefined && secretIn(kept) !== secretIn(token);
+    const needsReencryption = usesOldToken && !isReencrypted(pass.view);
+    if (needsReencryption && isCoordinator && problem === undefined)
       return action('configure', 'replace the k3s server token', async () => {
         await this.#replaceToken(host, secretIn(token));
         await writeServerFiles(host, token, text);
       });
     // Keep the old token until the coordinator has re-encrypted the datastore, because the new token cannot decrypt it yet.
-    const next = isRekeyed || !traces.isMember ? token : (present ?? token);
+    const keepsOldToken = needsReencryption && traces.isMember;
+    const next = keepsOldToken ? (present ?? token) : token;
     // A first server that has lost its datastore must not create another cluster.
-    const misleads = traces.isMember ? joinLineOf(config) === 'found' && joins !== 'found' : text !== config;
-    if (essenceOf(text) === essenceOf(config) && next === present && !misleads) return undefined;
+    const wouldCreateCluster = joinLineOf(config) === 'cluster-init' && joins !== 'cluster-init';
+    // Without a datastore, k3s also uses the address of the server that it joins.
+    const isJoinOutdated = traces.isMember ? wouldCreateCluster : text !== config;
+    const areSettingsCurrent = restartSettingsOf(text) === restartSettingsOf(config);
+    if (areSettingsCurrent && next === present && !isJoinOutdated) return undefined;
     return action('configure', `write ${files.config}`, () => writeServerFiles(host, next, text));
   }
 
@@ -148,8 +149,9 @@ export class K3sServer {
     const resizes = running && shareLineOf(installation?.startedWith ?? '') !== shareLineOf(text);
     this.#resizeSinceMs = resizes ? (this.#resizeSinceMs ?? view.nowMs) : undefined;
     // A share changes without a new version of the settings. So the others must first hear that this server is outdated.
-    const isAnnounced = !resizes || view.nowMs - (this.#resizeSinceMs ?? view.nowMs) >= announceMs;
-    if (running && installation?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
+    const isAnnouncing = this.#resizeSinceMs !== undefined && view.nowMs - this.#resizeSinceMs < announceMs;
+    const isOutdated = running && installation?.startedWith !== startedWith;
+    if (isOutdated && !isAnnouncing && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const why = whyNotReady(node, restarts.isStarting);
     const isLost = await this.#flannel.isDue(host, view, restarts, why === undefined);
@@ -201,7 +203,7 @@ export class K3sServer {
       return action('answering', 'reset the cluster: its only server has a new address', host =>
         this.#readdress(host, view, life),
       );
-    const isFixable = traces.isMember ? fixedInEtcd.has(failure) : fixedByCoordinator.has(failure);
+    const isFixable = traces.isMember ? fixedDespiteDatastore.has(failure) : fixedByCoordinator.has(failure);
     // The coordinator cannot admit its own server.
     if (!isFixable || isCoordinator) return undefined;
     if (isLeaving)
@@ -242,7 +244,7 @@ export class K3sServer {
 }
 
 /** Failures that the coordinator can fix when the affected server already has a datastore. */
-const fixedInEtcd: ReadonlySet<string> = new Set([
+const fixedDespiteDatastore: ReadonlySet<string> = new Set([
   'etcd-member-removed',
   'address-changed',
   'datastore-differs',
@@ -286,12 +288,24 @@ function isReencrypted(view: ClusterView): boolean {
   return isOther && report?.status?.serverTokenId === view.secretId(serverToken.name);
 }
 
+/** The value for the join setting of a server that does not create the cluster; undefined if there is no server to join. */
+function serverToJoin({ view, traces, config }: Pass): string | undefined {
+  const other = readyServers(view).find(({ id }) => id !== view.self.id);
+  if (other) return urlOf(other.ip);
+  // Reuse the old join setting only if a datastore exists. Without a datastore, the setting would make k3s create another cluster or join
+  // a former server.
+  return traces.isMember ? joinLineOf(config) : undefined;
+}
+
 /** Servers restart in ID order: each one once all preceding servers are running with the latest settings, and etcd can spare it. */
 function isOwnTurn(view: ClusterView): boolean {
   const version = view.settings[service]?.version ?? 0;
   const keyId = view.secretId(serverToken.name);
+  // Waiting would not help with a permanent disruption, such as that of the only server.
+  const canBeSpared = (member: ViewNode) =>
+    k3sDisruptions(view, member).every(({ isPermanent }) => isPermanent);
   return holdersOf(view, roles.server).every(({ node, member, report }) => {
-    if (node === view.self.id) return k3sDisruptions(view, member).every(({ isPermanent }) => isPermanent);
+    if (node === view.self.id) return canBeSpared(member);
     const isUpdated = report?.settingsVersion === version && report.keyId === keyId;
     return hasJoined(report) && (node > view.self.id || isUpdated);
   });

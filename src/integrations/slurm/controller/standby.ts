@@ -43,13 +43,15 @@ export async function standBy(
   const report = { service, token, step: '', reason: '', detail: '' };
   const reports: ServiceReport[] = [];
   const wasHolder = former?.node === view.self.id;
-  const taken = await takenBy(host, settings.takenFile);
+  // The assignment that the state folder belongs to; 0 if this machine has not taken it.
+  const stateToken = await takenBy(host, settings.takenFile);
   // Just after a restart, the view can be older than this machine's role.
-  if (taken > token && !view.isCurrent) return [];
+  if (stateToken > token && !view.isCurrent) return [];
   try {
-    const borrow = () => borrowLease(host, view, taken, settings);
-    const lost = await endServing(host, settings, assignmentMark(view.clusterId, taken), borrow);
-    await giveUpState(host, settings, taken, wasHolder && former.token === taken);
+    const borrow = () => borrowLease(host, view, stateToken, settings);
+    const lost = await endServing(host, settings, assignmentMark(view.clusterId, stateToken), borrow);
+    const isLatest = wasHolder && former.token === stateToken;
+    if (stateToken > 0) await giveUpState(host, settings, stateToken, isLatest);
     if (wasHolder)
       reports.push({ ...report, role: 'controller', state: 'released', detail: oneLine(lost ?? '') });
   } catch (error) {
@@ -110,7 +112,6 @@ async function giveUpState(
   token: number,
   isLatest: boolean,
 ): Promise<void> {
-  if (token === 0) return;
   if (isLatest) await copies.hold(token, folders.state);
   await copies.release();
   await markFormer(host, takenFile, token);

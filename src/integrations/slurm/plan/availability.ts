@@ -19,7 +19,7 @@ export function slurmDrains(view: ClusterView): Decision[] {
     const report = node.reports.find(each => each.service === service && each.role === 'worker');
     if (!isCurrent(node, report) || !hasJoined(report)) return [];
     const reason = report.status?.foreignDrain;
-    return keepReason(node, service, reason === undefined ? '' : `SLURM: ${reason}`);
+    return keepReason(node, service, reason === undefined ? undefined : `SLURM: ${reason}`);
   });
 }
 

@@ -124,9 +124,17 @@ const view = {
   settings: {},
   nodes: [],
   self: { id: 'a', name: 'a' },
+  nowMs: 0,
   wallMs: 5000,
 } as unknown as ClusterView;
 const check = (host: MemoryHost) => gpusCheck('/data').run(host, view);
+
+test('a card with a driver is offered even without nvidia-smi', async () => {
+  const host = hostWith(cards.t4);
+  host.programs.delete('nvidia-smi');
+  assert.match((await offerOn(host))[0] ?? '', /nvidia0/);
+  assert.equal(await check(host), undefined);
+});
 
 test('a hanging nvidia-smi counts from the second time, and is not started again while it is stuck', async () => {
   const host = hostWith(cards.t4);

@@ -1,7 +1,11 @@
 // Tests the exact contents of the settings file of k3s, and which changes need a restart.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { agentConfig, essenceOf, serverConfig } from '../../../../src/integrations/k3s/node/config-file.ts';
+import {
+  agentConfig,
+  restartSettingsOf,
+  serverConfig,
+} from '../../../../src/integrations/k3s/node/config-file.ts';
 import { settingsFrom } from '../../../../src/model/k3s.ts';
 import { memberWith } from './samples.ts';
 
@@ -16,7 +20,7 @@ const settingsOf = (value: unknown) => {
 
 test('the settings of a first server with all defaults', () => {
   assert.equal(
-    serverConfig(place, settingsOf({}), 'found'),
+    serverConfig(place, settingsOf({}), 'cluster-init'),
     `# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.
 cluster-init: true
 token-file: /etc/rancher/k3s/clusteros-server.token
@@ -93,25 +97,25 @@ test('settings that all servers must share do not depend on the machine', () => 
       );
   const settings = settingsOf({ clusterCidr: '10.50.0.0/16', secretsEncryption: true });
   assert.deepEqual(
-    critical(serverConfig(place, settings, 'found')),
+    critical(serverConfig(place, settings, 'cluster-init')),
     critical(serverConfig(other, settings, 'https://100.64.0.1:6443')),
   );
 });
 
 test('a change of the server to join, of labels or of taints needs no restart, but any other change does', () => {
-  const text = serverConfig(place, settingsOf({}), 'found');
+  const text = serverConfig(place, settingsOf({}), 'cluster-init');
   const tagged = { ...place, member: { ...member, tags: { rack: 'r2', row: '7' } } };
   const same = [
     serverConfig(place, settingsOf({}), 'https://100.64.0.2:6443'),
-    serverConfig(tagged, settingsOf({}), 'found'),
-    serverConfig(place, settingsOf({ taints: [{ key: 'a' }] }), 'found'),
+    serverConfig(tagged, settingsOf({}), 'cluster-init'),
+    serverConfig(place, settingsOf({ taints: [{ key: 'a' }] }), 'cluster-init'),
   ];
-  for (const each of same) assert.equal(essenceOf(each), essenceOf(text));
+  for (const each of same) assert.equal(restartSettingsOf(each), restartSettingsOf(text));
   const others = [
-    serverConfig({ ...place, member: { ...member, ip: '100.64.0.9' } }, settingsOf({}), 'found'),
-    serverConfig({ ...place, device: 'eth0' }, settingsOf({}), 'found'),
-    serverConfig(place, settingsOf({ tlsSans: ['api.lab.example'] }), 'found'),
-    serverConfig(place, settingsOf({ disable: [] }), 'found'),
+    serverConfig({ ...place, member: { ...member, ip: '100.64.0.9' } }, settingsOf({}), 'cluster-init'),
+    serverConfig({ ...place, device: 'eth0' }, settingsOf({}), 'cluster-init'),
+    serverConfig(place, settingsOf({ tlsSans: ['api.lab.example'] }), 'cluster-init'),
+    serverConfig(place, settingsOf({ disable: [] }), 'cluster-init'),
   ];
-  for (const each of others) assert.notEqual(essenceOf(each), essenceOf(text));
+  for (const each of others) assert.notEqual(restartSettingsOf(each), restartSettingsOf(text));
 });
