@@ -27,6 +27,7 @@ import { service, upgradeLog, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { readyReport } from '../../reconcile/reconciler.ts';
 import { quorums } from '../reboot/member.ts';
 import { download, dueOn, nameIn } from './download.ts';
 import { changesK3sMinor, needsDrain, passingDisruptions } from './plan.ts';
@@ -49,7 +50,23 @@ const settleMs = 15_000;
 const checkTimeoutMs = 300_000;
 const unitFile = `/etc/systemd/system/${watchdogUnit}`;
 
+/** The steps in which the member can be rolled back. */
+const upgradingSteps = ['install', 'reboot', 'check', 'confirm', 'rollback'];
+
 type Result = readonly [conditions: readonly Condition[], detail?: string];
+
+const failed = (error: unknown): Result => [['failed'], messageOf(error)];
+
+function reportOf({ token }: UpgradeProgress, [conditions, detail = '']: Result): ServiceReport {
+  return { ...readyReport(service, upgradeRoles.step), token, detail: oneLine(detail), conditions };
+}
+
+function hasContact({ isCurrent, nodes, self }: ClusterView): boolean {
+  if (isCurrent) return true;
+  // Nobody confirms an observer's view.
+  const isObserver = nodes.some(each => each.id === self.id && each.standing === 'observer');
+  return isObserver && nodes.some(each => each.standing === 'voter' && isHere(each));
+}
 
 export class MemberSteps implements RoleGroup {
   readonly name = upgradeRoles.step;
@@ -75,47 +92,48 @@ export class MemberSteps implements RoleGroup {
     view: ClusterView,
     onReport: (report: ServiceReport) => void,
   ): Promise<readonly ServiceReport[]> {
-    const { upgrade, nodes, self } = view;
+    const { upgrade, self } = view;
     const own = upgrade?.members[self.id];
-    const begun = Number((await this.#read(host, 'token')) ?? 0);
-    this.#isUpgrading = ['install', 'reboot', 'check', 'confirm', 'rollback'].includes(own?.step ?? '');
-    // Nobody confirms an observer's view.
-    const isObserver = nodes.some(each => each.id === self.id && each.standing === 'observer');
-    const hasContact =
-      view.isCurrent || (isObserver && nodes.some(each => each.standing === 'voter' && isHere(each)));
-    if (!hasContact || own?.step !== 'check') this.#checkingSinceMs = undefined;
-    if (begun > 0 && hasContact && own?.step !== 'rollback')
-      await host.writeFile(contactFile, '', { mode: 0o600, isVolatile: true });
-    // After a restart, the saved cluster state can be older than the turn.
-    if (begun > (own?.token ?? upgrade?.id ?? begun)) return [];
-    if (begun > 0 && (!this.#isUpgrading || begun !== own?.token) && !(await this.end(host))) return [];
-    const mayGoOn = own && !['download', 'done', 'failed'].includes(own.step) && upgrade?.state !== 'aborted';
-    if (!this.#isUpgrading && !mayGoOn && (await host.listFolder(this.#folder)).length > 0)
-      await ask(host, 'rm', '-rf', '--', this.#folder);
+    const isInContact = hasContact(view);
+    this.#isUpgrading = upgradingSteps.includes(own?.step ?? 'done');
+    if (!isInContact || own?.step !== 'check') this.#checkingSinceMs = undefined;
+    const mayContinue = await this.#followTurn(host, view);
+    if (!mayContinue) return [];
+    await this.#deleteUnneededFiles(host, view);
     if (!upgrade || !own) return [];
-    const report = ([conditions, detail = '']: Result) =>
-      ({
-        service,
-        role: this.name,
-        token: own.token,
-        state: 'ready',
-        step: '',
-        reason: '',
-        detail: oneLine(detail),
-        conditions,
-      }) as const;
-    const failed = (error: unknown): Result => [['failed'], messageOf(error)];
     if (own.step === 'download' && upgrade.state !== 'aborted') {
       if (this.#download?.token !== own.token) {
-        onReport(report([[], 'downloading']));
+        onReport(reportOf(own, [[], 'downloading']));
         this.#download = { token: own.token, result: await this.#fetch(host, view, upgrade).catch(failed) };
       }
-      return [report(this.#download.result)];
+      return [reportOf(own, this.#download.result)];
     }
-    if (own.step === 'rollback') return [report(await this.#rollBack(host, own))];
-    return this.#isUpgrading && hasContact
-      ? [report(await this.#advance(host, view, upgrade, own).catch(failed))]
-      : [];
+    if (own.step === 'rollback') return [reportOf(own, await this.#rollBack(host, own))];
+    if (!this.#isUpgrading || !isInContact) return [];
+    return [reportOf(own, await this.#advance(host, view, upgrade, own).catch(failed))];
+  }
+
+  /** Feeds the watchdog of a turn that this machine has begun, and ends that turn when it is over. Resolves with false if the pass must wait. */
+  async #followTurn(host: Host, view: ClusterView): Promise<boolean> {
+    const { upgrade, self } = view;
+    const own = upgrade?.members[self.id];
+    const begunToken = Number(await this.#read(host, 'token'));
+    if (!begunToken) return true;
+    if (hasContact(view) && own?.step !== 'rollback')
+      await host.writeFile(contactFile, '', { mode: 0o600, isVolatile: true });
+    // After a restart, the saved cluster state can be older than the turn.
+    const knownToken = own?.token ?? upgrade?.id;
+    if (knownToken !== undefined && knownToken < begunToken) return false;
+    const isSameTurn = this.#isUpgrading && own?.token === begunToken;
+    return isSameTurn || (await this.end(host));
+  }
+
+  async #deleteUnneededFiles(host: Host, { upgrade, self }: ClusterView): Promise<void> {
+    const { step = 'done' } = upgrade?.members[self.id] ?? {};
+    const mayGetTurn = !['download', 'done', 'failed'].includes(step) && upgrade?.state !== 'aborted';
+    if (this.#isUpgrading || mayGetTurn) return;
+    const files = await host.listFolder(this.#folder);
+    if (files.length > 0) await ask(host, 'rm', '-rf', '--', this.#folder);
   }
 
   /** Stops the watchdog, and keeps a new kernel that has passed. Resolves with false while a rollback is running. */
@@ -150,19 +168,14 @@ export class MemberSteps implements RoleGroup {
       await ask(host, 'sed', '-i', `/^${failedKernelPrefix}/d`, kernelPin);
     const { targets, changes, note } = await download(host, view.self.name, upgrade, this.#parts.retry);
     // What needs no drain comes first, in a turn of its own, so that it does not wait for a long job.
-    const reboots =
-      (await withoutDrain(host, targets)).changes.length === 0 &&
-      (changes.length > 0 || (await needsReboot(host)));
+    const live = await withoutDrain(host, targets);
+    const reboots = live.changes.length === 0 && (changes.length > 0 || (await needsReboot(host)));
     // A member that has failed before must pass the checks, even if its packages stayed installed.
     const isCurrent = changes.length === 0 && !isRetry;
-    return [
-      [
-        'downloaded',
-        ...(reboots ? (['reboots'] as const) : []),
-        ...(isCurrent ? (['current'] as const) : []),
-      ],
-      isCurrent ? note : `downloaded ${countText(changes.length, 'package')}`,
-    ];
+    const conditions: Condition[] = ['downloaded'];
+    if (reboots) conditions.push('reboots');
+    if (isCurrent) return [[...conditions, 'current'], note];
+    return [conditions, `downloaded ${countText(changes.length, 'package')}`];
   }
 
   async #advance(host: Host, view: ClusterView, upgrade: Upgrade, own: UpgradeProgress): Promise<Result> {
@@ -172,27 +185,27 @@ export class MemberSteps implements RoleGroup {
     if (own.step === 'check') {
       this.#checkingSinceMs ??= view.nowMs;
       const [conditions, detail = ''] = await this.#check(host, view);
-      return [
-        view.nowMs - this.#checkingSinceMs < checkTimeoutMs ? conditions : [...conditions, 'overdue'],
-        detail,
-      ];
+      const isOverdue = view.nowMs - this.#checkingSinceMs >= checkTimeoutMs;
+      return [isOverdue ? [...conditions, 'overdue'] : conditions, detail];
     }
     if (own.step === 'confirm') return this.#confirm(host, view, upgrade);
     if (await isBusy(host, aptUnit)) return [[], 'installing'];
     const result = await this.#read(host, 'result');
     if (result === undefined) return this.#install(host, view, upgrade, own);
     if (result !== '0') throw aptError(await logEnd(host, upgradeLog));
-    if (
-      own.reboots &&
-      (await textOf(host, kernelPin)) !== undefined &&
-      (await this.#read(host, 'kernel')) === undefined
-    ) {
-      const { running, newest } = await kernelsOf(host);
-      if (newest === running && (await hasFailedKernel(host))) return [['installed']];
-      await change(host, ['bash', '-c', tryKernelScript(newest)]);
-      await this.#write(host, 'kernel', newest);
-    }
+    if (own.reboots) await this.#tryNewestKernel(host);
     return [['installed']];
+  }
+
+  /** Lets the next boot try the newest kernel once, if the installation has pinned the old one. */
+  async #tryNewestKernel(host: Host): Promise<void> {
+    const isPinned = (await textOf(host, kernelPin)) !== undefined;
+    const isChosen = (await this.#read(host, 'kernel')) !== undefined;
+    if (!isPinned || isChosen) return;
+    const { running, newest } = await kernelsOf(host);
+    if (newest === running && (await hasFailedKernel(host))) return;
+    await change(host, ['bash', '-c', tryKernelScript(newest)]);
+    await this.#write(host, 'kernel', newest);
   }
 
   async #confirm(host: Host, view: ClusterView, upgrade: Upgrade): Promise<Result> {
@@ -201,13 +214,14 @@ export class MemberSteps implements RoleGroup {
     if (!(await this.end(host))) return [[]];
     if (hasMore) return [['confirmed', 'reboots']];
     // The member has passed, so a failure here is no reason to roll it back.
-    const problem = await deleteDownloads(host)
-      .then(async () => removeOldKernels(host, (await kernelsOf(host)).running))
-      .then(
-        () => '',
-        error => `cannot delete old kernels and downloads: ${messageOf(error)}`,
-      );
-    return [['confirmed'], note || problem];
+    try {
+      await deleteDownloads(host);
+      const { running } = await kernelsOf(host);
+      await removeOldKernels(host, running);
+    } catch (error) {
+      return [['confirmed'], note || `cannot delete old kernels and downloads: ${messageOf(error)}`];
+    }
+    return [['confirmed'], note];
   }
 
   /** Starts the watchdog and then the installation. After a power cut, this runs once more. */
@@ -228,10 +242,8 @@ export class MemberSteps implements RoleGroup {
     const { targets, changes } = reboots ? due : await withoutDrain(host, due.targets);
     const { running, newest } = await kernelsOf(host);
 
-    const pinsKernel =
-      reboots &&
-      (running !== newest || changes.some(({ name }) => name.startsWith('linux-image'))) &&
-      (await canBootOnce(host));
+    const hasNewKernel = running !== newest || changes.some(({ name }) => name.startsWith('linux-image'));
+    const pinsKernel = reboots && hasNewKernel && (await canBootOnce(host));
     const ours = changes
       .filter(({ name, from }) => from !== '' && ['ClusterOS', 'Tailscale'].includes(partOf(name) ?? ''))
       .map(({ name }) => name);
@@ -291,7 +303,9 @@ export class MemberSteps implements RoleGroup {
 /** The part of `all` that can be installed while jobs run; nothing if it depends on the rest. */
 async function withoutDrain(host: Host, all: readonly string[]) {
   const isLive = all.every(each => !needsDrain(nameIn(each)));
-  const targets = all.filter(each => isLive || !(needsDrain(nameIn(each)) || each.startsWith('linux-')));
+  // The headers of a kernel wait with it.
+  const mustWait = (target: string) => needsDrain(nameIn(target)) || target.startsWith('linux-');
+  const targets = isLive ? all : all.filter(each => !mustWait(each));
   const changes = await simulate(host, 'install', '--no-remove', ...targets).catch(() => undefined);
   return changes?.every(({ name }) => !needsDrain(name))
     ? { targets, changes }
@@ -325,5 +339,6 @@ async function jobProblem(host: Host, { self, assignments }: ClusterView): Promi
     ['--no-allocate', `--nodelist=${self.name}`, '--chdir=/', '--export=NONE', '/bin/true'],
     { timeoutMs: 60_000 },
   );
-  return exitCode === 0 ? undefined : stderr.trim().split('\n').at(-1) || `srun exited with ${exitCode}`;
+  if (exitCode === 0) return undefined;
+  return stderr.trim().split('\n').at(-1) || `srun exited with ${exitCode}`;
 }

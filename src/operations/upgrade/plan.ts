@@ -99,16 +99,7 @@ export function planFrom(
     notes.filter(each => each.includes(leftOutText)).map(each => `${member}: ${each}`),
   );
   if (partial && found.some(changesK3sMinor)) return { refused: partial };
-  const changes = [
-    ...Map.groupBy(found, ({ name, from, to, platform }) => [name, from, to, platform].join(' ')).values(),
-  ]
-    .flatMap(same =>
-      same.slice(0, 1).map(({ member: _first, ...change }) => ({
-        ...change,
-        members: same.map(({ member }) => member).sort(),
-      })),
-    )
-    .sort((a, b) => a.name.localeCompare(b.name));
+  const changes = merged(found);
   const namesWith = (has: (survey: Survey) => boolean) =>
     [...surveys]
       .filter(([, each]) => has(each))
@@ -119,34 +110,45 @@ export function planFrom(
   const offline = view.nodes
     .map(({ name }) => name)
     .filter(name => !surveys.has(name) && !failures.has(name));
+  const absence =
+    changes.length > 0 ? 'is offline, and gets the same versions when it returns' : 'is offline';
+  const drained = view.nodes.filter(isEvacuating);
+  const restarting = view.nodes.filter(({ name }) => affected.includes(name));
   const notes = [
     ...[...failures].map(([name, why]) => `${name} ${leftOutText}: ${why}`),
-    ...[...surveys].flatMap(([member, { heldBack, notes }]) => [
-      ...notes.map(text => `${member}: ${text}`),
-      ...(heldBack.length === 0
-        ? []
-        : [
-            `${member} keeps ${heldBack.map(({ name }) => name).join(', ')}, because the update would remove other packages`,
-          ]),
-    ]),
-    ...view.nodes
-      .filter(isEvacuating)
-      .map(
-        ({ name }) =>
-          `${name} stays drained. Keep it running during the upgrade, because the quorums count on it`,
-      ),
-    ...offline.map(
-      name => `${name} is offline${changes.length > 0 ? ', and gets the same versions when it returns' : ''}`,
+    ...[...surveys].flatMap(([member, survey]) => notesOn(member, survey)),
+    ...drained.map(
+      ({ name }) =>
+        `${name} stays drained. Keep it running during the upgrade, because the quorums count on it`,
     ),
-    ...view.nodes
-      .filter(({ name }) => affected.includes(name))
-      .flatMap(node =>
-        disruptions(view, services, node)
-          .filter(({ isPermanent }) => isPermanent)
-          .map(({ text }) => `while ${node.name} restarts, ${text}`),
-      ),
+    ...offline.map(name => `${name} ${absence}`),
+    ...restarting.flatMap(node => restartWarnings(view, services, node)),
   ];
   return { changes, members: [...affected, ...(changes.length > 0 ? offline : [])], rebooting, notes };
+}
+
+/** Lists each change once, with the members that have found it. */
+function merged(found: readonly (Change & { readonly platform: string; readonly member: string })[]) {
+  const groups = Map.groupBy(found, ({ name, from, to, platform }) => [name, from, to, platform].join(' '));
+  const changes = [...groups.values()].flatMap(same => {
+    const [first] = same;
+    if (!first) return [];
+    const { member: _member, ...change } = first;
+    return { ...change, members: same.map(({ member }) => member).sort() };
+  });
+  return changes.sort((a, b) => a.name.localeCompare(b.name));
+}
+
+function notesOn(member: string, { heldBack, notes }: Survey): readonly string[] {
+  const texts = notes.map(text => `${member}: ${text}`);
+  if (heldBack.length === 0) return texts;
+  const names = heldBack.map(({ name }) => name).join(', ');
+  return [...texts, `${member} keeps ${names}, because the update would remove other packages`];
+}
+
+function restartWarnings(view: ClusterView, services: Services, node: ViewNode): readonly string[] {
+  const permanent = disruptions(view, services, node).filter(({ isPermanent }) => isPermanent);
+  return permanent.map(({ text }) => `while ${node.name} restarts, ${text}`);
 }
 
 /** What would break if the node stopped now. The operator has accepted the permanent disruptions with the plan. */
