@@ -8,9 +8,10 @@ import {
   startAgents,
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
-import { missingForServices, startServiceLab } from '../../harness/agents/service-cluster.ts';
+import { missingForServices, serviceLab } from '../../harness/agents/service-cluster.ts';
 import { sharedPath } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { newReportState, writeNextVersion } from '../../harness/release/next-version.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -19,7 +20,7 @@ import { waitFor } from '../../harness/wait-for.ts';
 const timeoutMs = 120_000;
 
 testUnless(missingForServices())('jobs keep running while each of two versions leads in turn', async t => {
-  const lab = await startServiceLab({ hosts: 3 });
+  const lab = await startCluster(serviceLab(3));
   t.after(() => lab.stop());
   const folder = sharedPath;
   writeNextVersion(lab.sharedFolder, newReportState);

@@ -5,9 +5,10 @@ import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { LogEnd } from '../../../src/integrations/k3s/datastore/etcd-log.ts';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
 import { exec } from '../../harness/exec.ts';
 import { joinToken, killK3s, startByHand, untilNodes } from '../../harness/k3s/k3s-by-hand.ts';
-import { startK3sLab } from '../../harness/k3s/k3s-cluster.ts';
+import { k3sLab } from '../../harness/k3s/k3s-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
@@ -59,7 +60,7 @@ async function keptBy(host: Host, key: string): Promise<number> {
 const isNewer = (a: LogEnd, b: LogEnd) => a.term > b.term || (a.term === b.term && a.index > b.index);
 
 test(`in ${trials} trials, the newest remaining datastore contains every acknowledged write`, async t => {
-  lab = await startK3sLab(3);
+  lab = await startCluster(k3sLab(3));
   const [first, ...others] = lab.hosts as [Host, Host, Host];
   await startByHand(first, 'server', { token: secret });
   await untilNodes(first, 1);

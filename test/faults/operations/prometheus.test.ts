@@ -4,7 +4,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { stringify } from 'yaml';
 import { clusterctl, untilCluster } from '../../harness/agents/agent-host.ts';
-import { missingForServices, ServiceCluster, startServiceLab } from '../../harness/agents/service-cluster.ts';
+import { missingForServices, ServiceCluster, serviceLab } from '../../harness/agents/service-cluster.ts';
+import { startCluster } from '../../harness/cluster/start.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { isInstalled } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -16,7 +17,7 @@ const test = testUnless(missingForServices() ?? missing, 300_000);
 /** The bystander has no system of its own, so that it can run this computer's Prometheus. */
 class WatchedCluster extends ServiceCluster {
   protected override newLab(hosts: number) {
-    return startServiceLab({ hosts }, hosts - 1);
+    return startCluster(serviceLab(hosts, hosts - 1));
   }
 }
 

@@ -67,7 +67,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
 }
 
 async function install(lab: Lab, options: ClusterOptions): Promise<void> {
-  const { hosts } = lab;
+  const hosts = lab.hosts.filter(host => host.hasSystemd);
   await Promise.all(hosts.map(untilBooted));
   await options.beforeInstall?.(hosts);
   if (options.hasTwoSites) await lab.separate([lab.host('node-a'), lab.host('node-e')], 40);

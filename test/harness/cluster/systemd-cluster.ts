@@ -5,15 +5,12 @@ import assert from 'node:assert/strict';
 import type { MemberRow } from '../agents/agent-host.ts';
 import { exec } from '../exec.ts';
 import { programsPath } from '../image/programs-disk.ts';
-import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
-import { Lab } from '../lab/lab.ts';
-import { explainFailure } from '../post-mortem.ts';
+import type { Lab } from '../lab/lab.ts';
 import { trust, turnsOf } from '../slurm/port-watch.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
 import { agentUnit, clusterctl, until, untilHealthy } from './agent-service.ts';
-import { installPackage } from './installed-package.ts';
 
 export const faults = ['kill', 'hang', 'stop'] as const;
 const slurmctldPort = '6817';
@@ -41,7 +38,8 @@ export class SystemdCluster {
   readonly #turns: string[] = [];
   #faults = 0;
 
-  private constructor(lab: Lab) {
+  /** @param lab a cluster of three, and a fourth host */
+  constructor(lab: Lab) {
     const [first, second, third, bystander] = lab.hosts;
     assert.ok(first && second && third && bystander);
     this.#lab = lab;
@@ -50,24 +48,9 @@ export class SystemdCluster {
     this.#bystander = bystander;
   }
 
-  static async start(): Promise<SystemdCluster> {
-    const lab = await Lab.start({ hosts: 4, tree: debianTree('trixie') });
-    const cluster = new SystemdCluster(lab);
-    try {
-      await Promise.all(lab.hosts.map(untilBooted));
-      await installPackage(cluster.#members, false);
-      for (const each of cluster.#members) await exec(each, ['systemctl', 'start', agentUnit]);
-      cluster.#turns.push((await cluster.#settled()).ip);
-    } catch (error) {
-      await explainFailure();
-      await lab.stop();
-      throw error;
-    }
-    return cluster;
-  }
-
   /** Starts submitting jobs, and recording which hosts accept connections to slurmctld. */
   async beginLoad(): Promise<void> {
+    this.#turns.push((await this.#settled()).ip);
     for (const each of this.#members) await exec(each, ['install', '-m', '666', '/dev/null', files.ran]);
     await trust(this.#first, this.#bystander);
     const ips = this.#members.map(({ ip }) => ip).join(' ');

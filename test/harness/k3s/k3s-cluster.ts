@@ -1,8 +1,9 @@
 // Creates lab clusters with the real k3s and simulated containers (see test/harness/k3s), and inspects them with clusterctl and kubectl.
 import assert from 'node:assert/strict';
 import type { AgentOptions } from '../agents/agent-host.ts';
-import { ServiceCluster, startServiceLab } from '../agents/service-cluster.ts';
+import { ServiceCluster, serviceLab } from '../agents/service-cluster.ts';
 import { clusterctl } from '../cluster/agent-service.ts';
+import { type ClusterOptions, startCluster } from '../cluster/start.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
@@ -38,7 +39,7 @@ export class K3sCluster extends ServiceCluster {
   }
 
   protected override newLab(hosts: number): Promise<Lab> {
-    return startK3sLab(hosts);
+    return startCluster(k3sLab(hosts));
   }
 
   override async reinstall(name: string): Promise<Host> {
@@ -55,12 +56,8 @@ export class K3sCluster extends ServiceCluster {
   }
 }
 
-/** Boots hosts with systemd, the package and k3s. */
-export async function startK3sLab(hosts: number): Promise<Lab> {
-  const lab = await startServiceLab({ hosts });
-  await Promise.all(lab.hosts.map(equip));
-  return lab;
-}
+/** Hosts with systemd, the package and k3s, which form no cluster. */
+export const k3sLab = (hosts: number): ClusterOptions => ({ ...serviceLab(hosts), prepare: equip });
 
 async function equip(host: Host): Promise<void> {
   await untilBooted(host);

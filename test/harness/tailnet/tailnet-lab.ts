@@ -2,7 +2,8 @@
 // connected by a network that does not use tailnet addresses.
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
 import type { Status } from '../../../src/integrations/tailscale/schemas.ts';
-import { startServiceLab } from '../agents/service-cluster.ts';
+import { serviceLab } from '../agents/service-cluster.ts';
+import { startCluster } from '../cluster/start.ts';
 import type { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
 import { ControlServer } from './control-server.ts';
@@ -30,7 +31,7 @@ export class TailnetLab {
    */
   static async start(count: number, installed = 0): Promise<TailnetLab> {
     buildTools();
-    const lab = await startServiceLab({ hosts: count + 1, wire: groundWire }, installed);
+    const lab = await startCluster({ ...serviceLab(count + 1, installed), wire: groundWire });
     try {
       const hosts = lab.hosts.map(host => new TailnetHost(host));
       const control = new ControlServer((hosts.pop() as TailnetHost).host);
