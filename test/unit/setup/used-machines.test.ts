@@ -75,13 +75,13 @@ test('an adopted person keeps the UID that needs the fewest changes, and a share
 
 test('each setting of sshd that refuses a key is named', () => {
   for (const [settings, fix] of [
-    ['pubkeyauthentication yes\nauthenticationmethods any', ''],
-    ['allowusers root\nallowusers a?a', ''],
-    ['allowusers ada@10.*', ''],
-    ['denyusers ada@10.*', ''],
+    ['pubkeyauthentication yes\nauthenticationmethods any', undefined],
+    ['allowusers root\nallowusers a?a', undefined],
+    ['allowusers ada@10.*', undefined],
+    ['denyusers ada@10.*', undefined],
     ['allowusers a.a', 'add ada to AllowUsers'],
     ['denyusers *', 'remove ada from DenyUsers'],
-    ['allowgroups lab', ''],
+    ['allowgroups lab', undefined],
     ['allowgroups sudo', 'add the group ada to AllowGroups'],
     ['allowgroups ssh', 'add the group ada to AllowGroups, or run "clusterctl user set ada --group ssh"'],
     ['denygroups lab', 'remove the groups of ada from DenyGroups'],
