@@ -72,14 +72,19 @@ function withService(
      * process kills it.
      */
     const reachableUntilMs = new Map<string, number>();
+    // An assertion inside of a pass would not fail the run: the agent reports the error and tries again.
+    const overlaps: string[] = [];
     const world: World = new World({
       seed,
       nodes,
       host: () => new MemoryHost(),
-      integrations: name => [exclusiveIntegration(name, reachableUntilMs, () => world.timeline.nowMs)],
+      integrations: name => [
+        exclusiveIntegration(name, reachableUntilMs, overlaps, () => world.timeline.nowMs),
+      ],
     });
     world.bootAll();
     await act(world, () => [...reachableUntilMs.values()].filter(ms => ms > world.timeline.nowMs).length);
+    assert.equal(overlaps.length, 0, `I16: ${overlaps[0]}`);
     return world;
   });
 }
@@ -88,15 +93,16 @@ function withService(
 function exclusiveIntegration(
   name: string,
   reachableUntilMs: Map<string, number>,
+  overlaps: string[],
   nowMs: () => number,
 ): Integration {
   const end = () => reachableUntilMs.delete(name);
   const begin = (leftMs: number) => {
     for (const [other, untilMs] of reachableUntilMs)
-      assert.ok(
-        other === name || untilMs <= nowMs(),
-        `I16: ${name} starts to serve while ${other} can still be reached for ${untilMs - nowMs()} ms`,
-      );
+      if (other !== name && untilMs > nowMs())
+        overlaps.push(
+          `${name} starts to serve while ${other} can still be reached for ${untilMs - nowMs()} ms`,
+        );
     reachableUntilMs.set(name, nowMs() + leftMs);
   };
   const report = (assignment: Assignment, state: 'ready' | 'starting' | 'released') => ({
