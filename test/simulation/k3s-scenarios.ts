@@ -23,6 +23,26 @@ scenario('S60d: an agent crashes after any command or file write', 20, seed =>
   atEachDecision(seed, after => shrunk(new K3sWorld(seed, 3).crashAfterEffect(after), 0)),
 );
 
+// In S60d, the agent is often back before k3s has written anything.
+scenario(
+  'S60e: the agent that has just started the first server is away until the datastore exists',
+  5,
+  async seed => {
+    const kube = new K3sWorld(seed, 3);
+    const { world, k3s } = kube;
+    const starter = () => world.machines.find(machine => kube.machineOf(machine).life !== undefined);
+    world.bootAll();
+    await kube.until(() => starter() !== undefined, 120_000, 'k3s starts');
+    const founder = starter();
+    assert.ok(founder);
+    founder.crash();
+    await kube.until(() => k3s.founders.length > 0, 60_000, 'the datastore exists');
+    world.boot(founder);
+    await kube.settle(3);
+    return world;
+  },
+);
+
 scenario('S61: the first server loses power in any phase of its start', 20, seed =>
   each(founderPhases, phase => founderLost(seed, phase)),
 );

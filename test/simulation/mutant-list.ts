@@ -334,7 +334,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
   'src/integrations/k3s/server/server.ts': [
     {
       name: 'k3s: the marker file is written after k3s has started',
-      caughtBy: 'S60d',
+      caughtBy: 'S60e',
       from: "await writeInstallation(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: installation?.recovered }); await restarts.launch(life, () => startK3s(host, 'server'));",
       to: "await restarts.launch(life, () => startK3s(host, 'server')); await writeInstallation(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: installation?.recovered });",
     },
