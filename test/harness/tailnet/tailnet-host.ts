@@ -1,5 +1,6 @@
 // A lab host with a real tailscaled, which has a kernel interface, keeps its state on the host's disk, and uses the same socket path as the
 // Debian package. tailscaled cannot change the resolv.conf of the test machine.
+import { exec } from '../exec.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
 import type { RunResult } from '../lab/machine.ts';
@@ -32,6 +33,9 @@ export class TailnetHost {
     host.writeFile('/var/lib/clusteros/tailscale/.keep', '', { mode: 0o600 });
     const mounted = await host.run(['findmnt', '/etc/resolv.conf']);
     if (mounted.exitCode !== 0) await host.run(['mount', '--bind', '/run/resolv.conf', '/etc/resolv.conf']);
+    // Without a default route, tailscaled closes its connections whenever its own interface changes (net/tsdial, changeAffectsConn), and
+    // so can lose the answer to a single-use key. This route leads nowhere.
+    await exec(host, ['ip', 'route', 'replace', 'throw', 'default']);
     const argv = [
       `${toolsFolder}/tailscaled`,
       `--state=${stateFile}`,
