@@ -18,8 +18,8 @@ import { slurmQueryTimeoutMs, stepsEndPollMs, stepsEndTimeoutMs } from './limits
 import { files, folders } from './names.ts';
 
 /**
- * Stops SLURM and deletes its files, if ClusterOS configured SLURM. Resolves with a message that lists the job steps still running, or an
- * empty string if there are none.
+ * Stops SLURM and deletes its files, if ClusterOS configured SLURM. Resolves with a message that lists the job steps still running, or with
+ * undefined if there are none.
  */
 export async function withdrawSlurm(host: Host): Promise<string | undefined> {
   const isGenerated = async (path: string) => isOurs(await textOrEmpty(host, path));
