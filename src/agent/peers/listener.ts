@@ -22,7 +22,7 @@ interface ListenOptions {
   readonly keys: ClusterKeys;
   readonly credentials: NodeCredentials;
   readonly nowMs: () => number;
-  /** Returns the reason for rejecting the device at an IP address, or an empty string if the device is allowed to connect. */
+  /** Returns the reason for rejecting the device at an IP address, or undefined if the device is allowed to connect. */
   readonly refusalOf: (ip: string) => Promise<string | undefined>;
   /**
    * Called after a successful handshake. `limitedTo` is empty if the peer has the current key. Otherwise, it is the ID of the peer's old
