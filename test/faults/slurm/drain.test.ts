@@ -74,6 +74,8 @@ test('removing a member removes its SLURM node, files and daemons, and requeues 
   const job = await submit(other, 'sleep 1000', '-x', 'node-d', '-w', worker.name);
   await untilJob(other, job, new RegExp(`JobState=RUNNING .* NodeList=${worker.name} `));
   await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
+  // After a reconfiguration, Debian 13's slurmd has another process name.
+  await worker.run(['pkill', '-HUP', '-x', 'slurmd']);
   const agent = cluster.agentOn(worker.name);
   await clusterctlText(other, ['member', 'remove', worker.name, '--force', '--yes'], 40_000);
   const { exitCode } = await agent.child.exited;
@@ -82,7 +84,7 @@ test('removing a member removes its SLURM node, files and daemons, and requeues 
     timeoutMs: 60_000,
     what: 'SLURM to remove the node',
   });
-  for (const program of ['slurmd', 'slurmctld', 'munged', 'slurmstepd'])
+  for (const program of ['slurmd', 'slurmd-wlm', 'slurmctld', 'munged', 'slurmstepd'])
     assert.equal((await worker.run(['pgrep', '-x', program])).exitCode, 1, program);
   for (const file of ['/etc/slurm/slurm.conf', '/etc/slurm/clusteros-slurmctld.conf'])
     assert.equal((await worker.run(['test', '-e', file])).exitCode, 1, file);
