@@ -11,6 +11,8 @@ import type { Cores } from './cores.ts';
 import { detectMachine } from './cores.ts';
 import { ElectionEffects } from './effects/election-effects.ts';
 import { MembershipEffects } from './effects/membership-effects.ts';
+import type { Observations } from './health/observe.ts';
+import { HealthTracker } from './health/tracker.ts';
 import { handOverPauseMs, leaveGraceMs } from './limits.ts';
 import { ServiceReconciler } from './loops/service-reconciler.ts';
 import { Changes } from './runtime/changes.ts';
@@ -26,6 +28,7 @@ export class Agent {
   readonly events: EventLog;
   readonly options: AgentOptions;
   readonly startedAtMs: number;
+  readonly health: HealthTracker;
   readonly #cores: Cores;
   readonly #context: AgentContext;
   readonly #problems: PeerProblems;
@@ -59,6 +62,7 @@ export class Agent {
     };
     this.#problems = new PeerProblems(this.#context);
     this.#reconciler = new ServiceReconciler(this.#context);
+    this.health = new HealthTracker(this.#context, () => this.#observations());
     this.#membershipEffects = new MembershipEffects(this.#context, this.#reconciler, this.#problems);
     this.#electionEffects = new ElectionEffects(this.#context, this.#reconciler);
     // The choice of voters depends on the tags.
@@ -107,6 +111,32 @@ export class Agent {
     await transport.close();
     await this.#membershipEffects.close();
     await logStore.close();
+  }
+
+  #observations(): Observations {
+    return {
+      view: this.view(),
+      services: this.options.controllers,
+      leader: this.leadership.leader,
+      waitingFor: this.consensus.waitingFor,
+      strangers: this.otherClusters()
+        .map(({ id }) => this.nameOf(id))
+        .sort(),
+      contactOf: id => {
+        const record = this.record(id);
+        return {
+          seenMs: this.seenMs(id),
+          diskProblems: record?.problems ?? [],
+          hasReported: record?.observedGeneration !== 0,
+        };
+      },
+    };
+  }
+
+  /** Time since this agent last heard from a member, or else since it started. */
+  seenMs(id: string): number {
+    if (id === this.options.id) return 0;
+    return Math.round(this.contact(id).heardAgoMs ?? this.nowMs - this.startedAtMs);
   }
 
   get state(): ClusterState {
@@ -280,6 +310,7 @@ export class Agent {
   #halt(): void {
     this.#closed = true;
     this.#context.changes.close();
+    this.health.close();
     this.#context.membershipQueue.close();
     this.#reconciler.close();
     this.#context.electionQueue.close();

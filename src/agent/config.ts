@@ -7,6 +7,7 @@ import { isTailnetAddress } from '../api/tailnet-range.ts';
 import { dottedSettings, yamlValue } from '../api/yaml-value.ts';
 import type { FoundingPolicy } from '../election/bootstrap.ts';
 import { defaultSocket } from '../integrations/tailscale/local-api.ts';
+import { defaultKeyFile } from '../model/folders.ts';
 import { tagProblem } from '../model/members.ts';
 import { nearestName } from '../model/schema.ts';
 import { kinds } from '../model/tags.ts';
@@ -69,9 +70,7 @@ const ownSettings = {
       '`workstation` or `laptop` if somebody sits at this machine. Sets the tag `kind` when it joins.',
     ),
   dataDir: path.default('/var/lib/clusteros').describe('Folder for the node identity, log and member table.'),
-  clusterKey: path
-    .default('/etc/clusteros/cluster.key')
-    .describe('Path to the cluster key file (mode 0600).'),
+  clusterKey: path.default(defaultKeyFile).describe('Path to the cluster key file (mode 0600).'),
   bootstrap: z
     .string()
     .regex(/^(auto|join|expect:[1-9]\d{0,2})$/, 'must be auto, join or expect:N')

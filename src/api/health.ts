@@ -28,10 +28,22 @@ export function leaderFault(reply: Leader__Output, ownId: string): string | unde
 /** A newer agent may report states that this version does not recognise. These count as `starting`, never as `ready`. */
 export function levelOf({ state, reason }: ServiceReport__Output): string {
   if (state === 'ready') return reason === '' ? 'ready' : 'warning';
-  return ['failing', 'draining', 'drained', 'released', 'absent'].includes(state) ? state : 'starting';
+  return ['failing', 'draining', 'drained', 'released', 'absent', 'stale'].includes(state)
+    ? state
+    : 'starting';
 }
 
-const worstFirst = ['failing', 'starting', 'draining', 'drained', 'warning', 'ready', 'released', 'absent'];
+const worstFirst = [
+  'failing',
+  'starting',
+  'draining',
+  'drained',
+  'warning',
+  'ready',
+  'stale',
+  'released',
+  'absent',
+];
 
 /** Returns a member's worst report for each service. A member can have several roles in a service, each with its own report. */
 export function worstReports({ services }: Member__Output): ServiceReport__Output[] {
@@ -49,3 +61,7 @@ export function activeReports(member: Member__Output): ServiceReport__Output[] {
     ({ service, state }) => !['upgrade', 'reboot', 'sites'].includes(service) || state !== 'ready',
   );
 }
+
+/** The problems, and those that they explain. */
+export const allProblems = ({ problems }: Pick<Health, 'problems'>) =>
+  problems.flatMap(each => [each, ...each.explains]);

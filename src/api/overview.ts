@@ -52,6 +52,8 @@ export interface Overview {
   readonly fix: string;
   /** Problems that `summary` does not mention, one sentence each. */
   readonly others: readonly string[];
+  /** What would stop if a machine failed now; empty without a quorum. */
+  readonly failover: string;
   readonly members: readonly OverviewMember[];
   readonly jobs: readonly Job__Output[];
   /** Number of jobs in any state other than PENDING. Each task in a job array counts as one job. */
@@ -82,6 +84,7 @@ export function overviewOf(
     reporter: status.name,
     verdict,
     ...summaryOf(health),
+    failover: health.checks.find(({ name }) => name === 'failover')?.detail ?? '',
     jobs,
     jobsRunning: sum(({ state }) => state !== 'PENDING'),
     jobsWaiting: sum(({ state }) => state === 'PENDING'),
@@ -128,17 +131,31 @@ export function overviewOf(
 }
 
 /** Returns a one-sentence health summary, and a suggested fix if something is wrong. */
-export function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' | 'fix' | 'others'> {
+export function summaryOf({
+  status,
+  checks,
+  problems,
+}: Health): Pick<Overview, 'summary' | 'fix' | 'others'> {
   if (status.clusterId === '')
     return {
       summary: `This machine has not joined a cluster yet: ${status.waitingFor}`,
       fix: '',
       others: [],
     };
-  const [worst, ...others] = checks.filter(({ ok }) => !ok);
+  // A check that fails only because of another one is part of that one's sentence.
+  const causes = problems.filter(({ severity }) => severity !== 'notice');
+  const [worst, ...others] = [...new Set(causes.map(({ check }) => check))].flatMap(name =>
+    checks.filter(each => each.name === name),
+  );
   if (!worst) return { summary: 'No problems found.', fix: '', others: [] };
-  // The `members` check needs no prefix, because its message already begins with the member's name.
-  const textOf = ({ name, detail }: Check) => (name === 'members' ? detail : `${name}: ${detail}`);
+  const textOf = ({ name, detail }: Check) => {
+    const consequences = causes.filter(({ check }) => check === name).flatMap(each => each.consequences);
+    // The `members` check needs no prefix, because its message already begins with the member's name.
+    return [
+      name === 'members' ? detail : `${name}: ${detail}`,
+      ...consequences.slice(0, consequencesMax),
+    ].join('; ');
+  };
   return { summary: textOf(worst), fix: worst.fix, others: others.map(textOf) };
 }
 
@@ -156,3 +173,6 @@ export function expandNodes(list: string): string[] {
     });
   });
 }
+
+/** The summary must fit on a few lines at login. */
+const consequencesMax = 3;

@@ -1,6 +1,10 @@
 // Maps failures to exit codes, error messages and hints. Scripts rely on the exit codes, so they must not change.
+import { statSync } from 'node:fs';
 import type { AdminError } from '../api/admin-client.ts';
+import { defaultKeyFile } from '../model/folders.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import { spanText } from '../model/text.ts';
+import { endpointDefault } from './limits.ts';
 
 export const exitCode = {
   done: 0,
@@ -72,11 +76,7 @@ export function agentFailure(
             `cannot reach any member of the cluster (${detail})`,
             'run "tailscale status" on this computer to check its connection',
           )
-        : new CliError(
-            exitCode.noAgent,
-            `cannot reach ${agent} (${detail})`,
-            'run "node-agent doctor" on this machine to find the problem',
-          );
+        : new CliError(exitCode.noAgent, `cannot reach ${agent} (${detail})`, noAgentHint(endpoint));
     case 'denied':
       // The agent's message already contains the fix.
       if (code === 'no-access') return new CliError(exitCode.denied, detail);
@@ -119,4 +119,18 @@ export function withSetupErrors(work: Promise<void>): Promise<void> {
       ['BootError', 'StartError', 'ServiceError'].includes(error.name) || error.syscall !== undefined;
     throw isExpected ? new CliError(error.exitCode ?? exitCode.failed, error.message, error.fix) : error;
   });
+}
+
+/** A machine that has never been set up has no cluster key, and nothing is wrong with it. */
+function isSetUp(): boolean {
+  try {
+    return statSync(defaultKeyFile, { throwIfNoEntry: false }) !== undefined;
+  } catch {
+    return true;
+  }
+}
+
+function noAgentHint(endpoint: string): string {
+  const isNew = endpoint === endpointDefault && !isSetUp();
+  return isNew ? problemText('no-cluster') : 'run "node-agent doctor" on this machine to find the problem';
 }

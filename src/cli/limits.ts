@@ -29,3 +29,5 @@ export const progressPollMs = 500;
 export const progressIntervalMs = 5000;
 /** The members continue after this time. Only the command stops waiting. */
 export const installTimeoutMs = 600_000;
+
+export const endpointDefault = 'unix:/run/clusteros/agent.sock';

@@ -110,14 +110,14 @@ export async function changeConfig(
   session: Session,
   flags: ChangeFlags,
   edit: (config: ClusterConfig) => Partial<Record<keyof ClusterConfig, unknown>>,
-  webhook = '',
+  secrets: { readonly webhook?: string; readonly heartbeatUrl?: string } = {},
 ): Promise<number> {
   for (let attempt = 1; ; attempt++) {
     const { config, version } = await configOf(session);
     const document = JSON.stringify({ ...config, ...edit(config) });
     try {
       return await applyChange(session, flags, options =>
-        session.client.applyConfig({ ...options, document, version, webhook }),
+        session.client.applyConfig({ ...options, document, version, ...secrets }),
       );
     } catch (error) {
       if (!isStale(error) || attempt === attemptsMax) throw error;

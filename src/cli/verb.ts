@@ -5,7 +5,7 @@ import { durationMsFrom, spanText } from '../model/text.ts';
 import { endpointOf, readClusters } from './clusters.ts';
 import { agentFailure, exitCode, usageError } from './exit.ts';
 import { commonOptionsTitle } from './help.ts';
-import { timeoutMsDefault } from './limits.ts';
+import { endpointDefault, timeoutMsDefault } from './limits.ts';
 import type { Format, Output } from './output.ts';
 import { note, type Shell } from './shell.ts';
 
@@ -35,7 +35,6 @@ interface CommonFlags {
   readonly timeout?: string;
 }
 
-const endpointDefault = 'unix:/run/clusteros/agent.sock';
 /** Used in the `--watch` help text. */
 export const untilStopped = 'until you press Ctrl-C; --timeout applies only to the first response';
 

@@ -1,4 +1,6 @@
 // Limits the work that users can cause by asking. One answer is computed at a time, and the longer it took, the longer it is reused.
+
+import { problemText } from '../model/problems/catalogue.ts';
 import { SerialQueue } from './serial.ts';
 
 const questionsMax = 8;
@@ -19,7 +21,7 @@ export class CostlyAnswers<Answer> {
     for (const [each, { untilMs }] of this.#kept) if (untilMs <= performance.now()) this.#kept.delete(each);
     const known = this.#kept.get(question);
     if (known) return await known.answer;
-    if (this.#kept.size >= questionsMax) throw new Error('too many reports were requested: try again later');
+    if (this.#kept.size >= questionsMax) throw new Error(problemText('too-many-questions'));
     const entry = {
       untilMs: Number.POSITIVE_INFINITY,
       answer: this.#queue.run((): Promise<Answer> => {

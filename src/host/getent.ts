@@ -1,7 +1,7 @@
 // Looks up this machine's users and groups, in local files or in a directory service.
 
 import { type Account, accountShape, isPerson, placeholderFor } from '../model/accounts.ts';
-import { ServiceError } from '../model/service-error.ts';
+import { unexpected } from '../model/service-error.ts';
 import type { User } from '../model/users.ts';
 import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
@@ -19,7 +19,7 @@ export async function entriesOf(
     timeoutMs: commandTimeoutMs,
     // Exit code 2: some names were not found.
     accepted: [0, 2],
-    explain: ({ stderr }) => new ServiceError('unexpected', `"getent ${database}" failed: ${stderr}`),
+    explain: ({ stderr }) => unexpected(`"getent ${database}" failed: ${stderr}`),
   });
   return stdout.split('\n').map(line => line.split(':'));
 }

@@ -1,6 +1,7 @@
 // Observes the file system that is mounted at /cluster.
 
 import { probeFolder, sharedFolder, storageInUse } from '../model/home.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Shared } from '../model/tasks.ts';
 import type { ClusterView } from '../model/view.ts';
@@ -36,11 +37,7 @@ export async function spaceInHome(host: Host): Promise<Space> {
   const args = ['--file-system', '--format', '%a %f %b %S', sharedFolder];
   const stdout = await runChecked(host, 'stat', args, {
     timeoutMs: homeAnswerTimeoutMs,
-    explain: () =>
-      new ServiceError(
-        'home-unavailable',
-        `${sharedFolder} is not responding, so programs that use it will hang: check the machines that store the shared folders`,
-      ),
+    explain: () => new ServiceError(newProblem('home-silent')),
   });
   const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
   return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };

@@ -227,7 +227,7 @@ async function runningPid(pidFile: string, program: string): Promise<number | un
 /** The UID of a process; undefined unless it runs `program`. */
 function uidRunning(pid: number, program: string): number | undefined {
   const found = liveProcess(pid);
-    // On a reconfiguration, a SLURM daemon executes itself again by its real path, which on Debian 13 is slurmd-wlm or slurmctld-wlm.
+  // On a reconfiguration, a SLURM daemon executes itself again by its real path, which on Debian 13 is slurmd-wlm or slurmctld-wlm.
   const names = [program, `${program}-wlm`];
   // The kernel keeps 15 characters of the name.
   return names.some(name => name.slice(0, 15) === found?.name) ? found?.uid : undefined;

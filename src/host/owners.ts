@@ -1,5 +1,6 @@
 // Finds out who owns home folders. Only a child process accesses them, because a dead file server would block an agent thread forever.
 
+import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Host, Outcome } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
@@ -53,7 +54,9 @@ async function statOf(host: Host, paths: readonly string[]): Promise<ReadonlyMap
     ...options,
     isHarmless: outcome => problemIn(outcome) === undefined,
     explain: outcome =>
-      new ServiceError('home-unavailable', `cannot read the home folders: ${problemIn(outcome)}`),
+      new ServiceError(
+        newProblem('home-unavailable', { cause: `cannot read the home folders: ${problemIn(outcome)}` }),
+      ),
   });
   return new Map(
     stdout

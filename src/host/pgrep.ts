@@ -1,5 +1,6 @@
 // Looks for processes with pgrep(1). On an overloaded machine it can time out, which must never be taken for "there are none".
-import { ServiceError } from '../model/service-error.ts';
+
+import { unexpected } from '../model/service-error.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
 import { runChecked } from './run-checked.ts';
@@ -11,7 +12,7 @@ export async function pgrep(host: Host, ...match: readonly string[]): Promise<re
   const stdout = await runChecked(host, 'pgrep', match, {
     timeoutMs: commandTimeoutMs,
     accepted: [0, noMatch],
-    explain: ({ stderr }) => new ServiceError('unexpected', `pgrep failed: ${stderr}`),
+    explain: ({ stderr }) => unexpected(`pgrep failed: ${stderr}`),
   });
   return (stdout.match(/\d+/g) ?? []).map(Number);
 }

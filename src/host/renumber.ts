@@ -3,6 +3,8 @@
 import { z } from 'zod';
 import { idText, type Renumbering, renumberingShape } from '../model/accounts.ts';
 import { type Place, surveyBudgetS, surveyTimeoutS } from '../model/file-plan.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
+import { ServiceError } from '../model/service-error.ts';
 import { textOf } from './file-text.ts';
 import { localEntries } from './getent.ts';
 import type { Host } from './host.ts';
@@ -70,7 +72,7 @@ export async function advancePlan(
   const status = await new Task(host, 'renumber').ensure(JSON.stringify([next, attempt]), async () => next);
   if (status.state === 'running') return { text: `changing ${what}`, progress: status.text };
   if (status.state !== 'done' && attempt >= attemptsMax)
-    throw new Error(`cannot change ${what} (${status.text}): change it by hand, and delete ${file}`);
+    throw new ServiceError(newProblem('renumbering-failed', { what, why: status.text, file }));
   await (status.state === 'done' ? savePlan(host, file, rest) : savePlan(host, file, changes, attempt + 1));
   return await advancePlan(host, file);
 }

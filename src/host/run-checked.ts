@@ -1,5 +1,6 @@
 // Runs a program and checks its exit code. Use `Host.run` only to tell several outcomes apart, or if a failure does not matter.
-import { ServiceError } from '../model/service-error.ts';
+
+import { unexpected } from '../model/service-error.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 
 /** Long enough to sync a file on a busy disk. */
@@ -30,7 +31,7 @@ export async function runChecked(
   const outcome = await host.run(program, args, { timeoutMs: defaultTimeoutMs, ...options });
   if (accepted.includes(outcome.exitCode) || isHarmless?.(outcome)) return outcome.stdout;
   const detail = `"${program} ${args.slice(0, 2).join(' ')}" failed: ${outcome.stderr}`;
-  const error = explain?.(outcome) ?? new ServiceError('unexpected', detail, { hasWaited: true });
+  const error = explain?.(outcome) ?? unexpected(detail, { hasWaited: true });
   if (outcome.hasTimedOut) error.cause = timeout;
   throw error;
 }

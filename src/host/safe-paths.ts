@@ -3,6 +3,7 @@
 import { constants, existsSync, type Stats, statSync } from 'node:fs';
 import { type FileHandle, open, readlink } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
+import { problemText } from '../model/problems/catalogue.ts';
 import { firstUserId, linksMax } from './limits.ts';
 
 /** Opens a path only to refer to it, without read permission (open(2)). Node.js has no constant for this flag. */
@@ -55,7 +56,7 @@ async function ownLinkIn(at: string, path: string, links: number): Promise<strin
   const stats = await link.stat();
   if (!stats.isSymbolicLink()) return undefined;
   if (!isOurs(stats) || !isOurs(statSync(at)) || links >= linksMax)
-    throw new Error(`${path} is a symbolic link that another account can change: remove the link`);
+    throw new Error(problemText('unsafe-link', { path }));
   return resolve(await readlink(at), await readlink(entry));
 }
 
@@ -79,7 +80,7 @@ export function openFile(path: string, links = 0): Promise<FileHandle> {
     // Reading a folder fails with EISDIR.
     if (stats.isFile() || stats.isDirectory()) return file;
     await file.close();
-    throw new Error(`${path} is not a regular file: remove it`);
+    throw new Error(problemText('not-a-file', { path }));
   });
 }
 

@@ -1,8 +1,9 @@
 // Provides /scratch, without letting it fill the system disk (docs/decisions/0022). Unless the lab has mounted something there, it is a
 // btrfs file system in a file whose space is allocated in advance.
 
+import { newProblem } from '../model/problems/catalogue.ts';
 import { scratchFolder, scratchImage, scratchReadyFile } from '../model/scratch.ts';
-import { messageOf } from '../model/service-error.ts';
+import { messageOf, ServiceError } from '../model/service-error.ts';
 import { Backoff } from './backoff.ts';
 import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
@@ -62,15 +63,13 @@ class ScratchKeeper {
     const host = this.#host;
     if (!(await mountedVolume(host)) && (await isOnSystemDisk(host))) {
       if ((await host.listFolder(scratchFolder)).length > 0)
-        throw new Error(
-          `${scratchFolder} is a folder on the system disk, which jobs could fill: rename it, or mount another disk there`,
-        );
+        throw new ServiceError(newProblem('scratch-on-system-disk'));
       if (!this.#attempts.tryNow(nowMs) && this.#failure) throw this.#failure;
       this.#failure = await mountVolume(host).catch(error => error);
       if (this.#failure) throw this.#failure;
     }
     const space = await spaceAt(host, scratchFolder);
-    if (!space) throw new Error(`${scratchFolder} has disappeared: mount it again`);
+    if (!space) throw new ServiceError(newProblem('scratch-gone'));
     return { ...space, volume: await mountedVolume(host) };
   }
 }
@@ -87,7 +86,7 @@ async function isOnSystemDisk(host: Host): Promise<boolean> {
   const entry = entries.get(own);
   if (!entry || others.some(path => entries.get(path)?.device === entry.device)) return true;
   if (entry.uid !== 0 || (entry.mode & 0o022) !== 0)
-    throw new Error(`users can change ${scratchFolder}: give it to root, with mode 755`);
+    throw new ServiceError(newProblem('path-open', { path: scratchFolder }));
   return false;
 }
 
@@ -100,7 +99,7 @@ async function mountVolume(host: Host): Promise<void> {
     try {
       const roomBytes = (await host.roomIn('/')) ?? 0;
       if (roomBytes < 2 * volumeBytesMin)
-        throw new Error(`there is no room for ${scratchImage}: free some space`);
+        throw new ServiceError(newProblem('scratch-no-room', { image: scratchImage }));
       const bytes = Math.max(
         volumeBytesMin,
         Math.floor((volumeShare * (roomBytes - systemBytes)) / 2 ** 20) * 2 ** 20,
@@ -125,9 +124,8 @@ async function mountVolume(host: Host): Promise<void> {
     scratchImage,
     scratchFolder,
   ).catch(error => {
-    throw new Error(
-      `cannot mount ${scratchImage}: if it is damaged, delete it (${messageOf(error).split('\n')[0]})`,
-    );
+    const [why = ''] = messageOf(error).split('\n');
+    throw new ServiceError(newProblem('scratch-not-mounted', { image: scratchImage, why }));
   });
 }
 

@@ -1,4 +1,6 @@
 // Measures a folder that may be a network mount.
+
+import { problemText } from '../model/problems/catalogue.ts';
 import type { Host } from './host.ts';
 import { spaceTimeoutMs } from './limits.ts';
 
@@ -22,7 +24,7 @@ export async function spaceAt(
   const options = { timeoutMs, env: { LC_ALL: 'C' } };
   const { exitCode, stdout, stderr } = await host.run('stat', args, options);
   if (/No such file or directory$/m.test(stderr)) return undefined;
-  if (exitCode !== 0) throw new Error(`${folder} does not respond: check its disk or server, or unmount it`);
+  if (exitCode !== 0) throw new Error(problemText('mount-silent', { folder }));
   const [blockBytes = 0, blocks = 0, available = 0, inodes = 0, freeInodes = 0] = stdout
     .split(' ')
     .map(Number);

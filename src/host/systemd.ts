@@ -1,7 +1,8 @@
 // Detects systemd, runs systemctl, and starts commands in units of their own.
 
 import { randomUUID } from 'node:crypto';
-import { ServiceError } from '../model/service-error.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
+import { ServiceError, unexpected } from '../model/service-error.ts';
 import { keepFiles, logEnd, textOf, textOrEmpty } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
@@ -29,9 +30,12 @@ export async function systemctl(host: Host, ...args: readonly string[]): Promise
   return await runChecked(host, 'systemctl', args, {
     timeoutMs: systemdReloadTimeoutMs,
     explain: ({ stderr }) =>
-      new ServiceError('unit-failed', `"systemctl ${args.join(' ')}" failed: ${stderr}`, {
-        hasWaited: true,
-      }),
+      new ServiceError(
+        newProblem('unit-failed', { cause: `"systemctl ${args.join(' ')}" failed: ${stderr}` }),
+        {
+          hasWaited: true,
+        },
+      ),
   });
 }
 
@@ -84,7 +88,9 @@ export function runInUnit(
 export async function startTask(host: Host, command: readonly string[], unit: TransientUnit): Promise<void> {
   const { exitCode, stderr } = await runInUnit(host, command, unit);
   if (exitCode !== 0)
-    throw new ServiceError('unit-failed', `cannot start ${unit.unit}: ${stderr}`, { hasWaited: true });
+    throw new ServiceError(newProblem('unit-failed', { cause: `cannot start ${unit.unit}: ${stderr}` }), {
+      hasWaited: true,
+    });
 }
 
 /**
@@ -158,8 +164,7 @@ export async function runUnconfined(
   more: readonly string[] = [],
 ): Promise<void> {
   const output = await failureUnconfined(host, command, systemdReloadTimeoutMs / 1000, undefined, more);
-  if (output !== undefined)
-    throw new ServiceError('unexpected', `"${command.join(' ')}" failed: ${output}`, { hasWaited: true });
+  if (output !== undefined) throw unexpected(`"${command.join(' ')}" failed: ${output}`, { hasWaited: true });
 }
 
 /** Writes to a file in /sys, which the agent's sandbox makes read-only. @throws ServiceError */
@@ -172,8 +177,7 @@ export async function setKernelParameter(host: Host, file: string, value: string
     undefined,
     input,
   );
-  if (output !== undefined)
-    throw new ServiceError('unexpected', `cannot set ${file}: ${output}`, { hasWaited: true });
+  if (output !== undefined) throw unexpected(`cannot set ${file}: ${output}`, { hasWaited: true });
 }
 
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */

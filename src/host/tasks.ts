@@ -2,7 +2,8 @@
 import { isSea } from 'node:sea';
 import { z } from 'zod';
 import { type TaskStatus, taskStatus } from '../model/backup.ts';
-import { oneLine } from '../model/service-error.ts';
+import { oneLine } from '../model/one-line.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import { type InputOf, type OutputOf, type TaskKind, taskFiles, tasks } from '../model/tasks.ts';
 import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
@@ -114,7 +115,7 @@ export class Task<Kind extends TaskKind> {
     if (saved === undefined) return { state: 'none', text: '' };
     const { state, text, result } = savedStatus.parse(JSON.parse(saved));
     if (isRunning) return { state: 'running', text: state === 'running' ? oneLine(text) : 'finishing' };
-    if (state === 'running') return { state: 'failed', text: 'it was interrupted: run the command again' };
+    if (state === 'running') return { state: 'failed', text: problemText('task-interrupted') };
     if (state !== 'done') return { state, text: oneLine(text) };
     return { state, text, result: tasks[this.#kind].output.parse(result) as OutputOf<Kind> };
   }

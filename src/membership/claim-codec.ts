@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { capabilities, factsShape } from '../model/facts.ts';
 import { tagProblem } from '../model/members.ts';
-import { reportShape, safeText as text } from '../model/report.ts';
+import { reportShape } from '../model/report.ts';
+import { safeText as text } from '../model/report-fields.ts';
 import {
   absurdCount,
   capabilitiesMax,

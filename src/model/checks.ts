@@ -1,6 +1,7 @@
 // Turns the members' check results into drains. Runs on the leader. Pure.
 
 import { isCurrent, isHere, keepReason } from './drains.ts';
+import { statusIn } from './statuses.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
 export const service = 'health';
@@ -11,7 +12,9 @@ const reportOf = ({ reports }: ViewNode) =>
 
 /** The failing checks with this effect. */
 const failuresOf = (node: ViewNode, effect: string) =>
-  (reportOf(node)?.status?.failedChecks ?? []).filter(each => each.effect === effect).map(({ name }) => name);
+  (statusIn(reportOf(node), 'health').failedChecks ?? [])
+    .filter(each => each.effect === effect)
+    .map(({ name }) => name);
 
 /**
  * Returns the failing checks that must keep work away from the node. Undefined if that is not known yet: a restarted agent has no verdict, and

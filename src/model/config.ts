@@ -60,7 +60,7 @@ export const configShape = z.strictObject({
   access: accessShape.shape.entries,
   upgrade: upgradeSettingsShape.prefault({}).describe('The weekly window for security updates.'),
   notify: notifyShape
-    .pick({ format: true })
+    .pick({ format: true, heartbeat: true })
     .prefault({})
     .describe('Notifications. `clusterctl cluster notify set` stores the address of the webhook.'),
   firewall: firewallShape.prefault({}).describe('The firewall of the members.'),

@@ -3,11 +3,17 @@
 import { reportOf } from './joins.ts';
 import { drainReasonLengthMax } from './limits.ts';
 import type { ServiceReport } from './report.ts';
-import { hasCondition } from './report.ts';
+import { faultOf, hasCondition, reportText } from './report.ts';
 import type { Assignment } from './state/cluster-state.ts';
-import type { Decision, ViewNode } from './view.ts';
+import type { ClusterView, Decision, ViewNode } from './view.ts';
 
 export const isHere = ({ state }: ViewNode): boolean => state === 'alive' || state === 'degraded';
+
+/** Whether a majority of the voters responds. */
+export function hasQuorum({ nodes }: Pick<ClusterView, 'nodes'>): boolean {
+  const voters = nodes.filter(({ standing }) => standing === 'voter');
+  return 2 * voters.filter(isHere).length > voters.length;
+}
 
 /** Whether the node is drained for maintenance, and so may stop at any moment. */
 export const isEvacuating = ({ drain }: ViewNode): boolean => drain !== undefined && !drain.isCordonOnly;
@@ -42,8 +48,8 @@ export function workOf(node: ViewNode, assignment: Assignment, title: string): r
     return unknown(`${title} has not stopped accepting new work yet`);
   if (report.state === 'drained' || hasCondition(report, 'idle')) return [];
   if (report.state === 'draining')
-    return [{ text: `${title} ${report.detail}`, isKnown: report.reason === '' }];
-  return unknown(`${title} may still have work on ${node.name}: ${report.detail}`);
+    return [{ text: `${title} ${reportText(report)}`, isKnown: faultOf(report) === undefined }];
+  return unknown(`${title} may still have work on ${node.name}: ${reportText(report)}`);
 }
 
 interface Quorum {

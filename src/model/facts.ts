@@ -1,6 +1,6 @@
 // What a member says about its machine in its signed record. Pure.
 import { z } from 'zod';
-import { safeText } from './report.ts';
+import { safeText } from './report-fields.ts';
 
 /** Something that a member is able to do. Each controller detects its own. */
 export const capabilities = [

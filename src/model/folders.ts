@@ -6,3 +6,5 @@ export const homesFolder = `${sharedFolder}/home`;
 export const projectsFolder = `${sharedFolder}/projects`;
 
 export const isShared = (path: string): boolean => `${path}/`.startsWith(`${sharedFolder}/`);
+
+export const defaultKeyFile = '/etc/clusteros/cluster.key';

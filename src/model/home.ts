@@ -6,6 +6,7 @@ import { remembered } from './remembered.ts';
 import type { ServiceReport } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
 import { copiesOf } from './state/storage.ts';
+import { statusIn } from './statuses.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export { homesFolder, isShared, projectsFolder, sharedFolder } from './folders.ts';
@@ -109,9 +110,6 @@ export function usesReplicas(view: Pick<ClusterView, 'settings'>): boolean {
   return storage === 'replicated' || move?.from === 'replicated';
 }
 
-export const foreignHomeText = (home: string, owner: number): string =>
-  `${home} belongs to somebody else (UID ${owner}): as root, move the folder away`;
-
 /** The user and group `nobody`, to which root squash maps root. It owns the folders of services. */
 export const nobodyId = 65_534;
 
@@ -144,3 +142,5 @@ export const homeUsage = z.object({
   folders: z.array(z.object({ name: z.string(), bytes: z.number(), quotaBytes: z.number() })),
 });
 export type HomeUsage = z.infer<typeof homeUsage>;
+
+export const mountStatus = (node: ViewNode) => statusIn(mountReport(node), 'mount');

@@ -2,8 +2,10 @@
 // reports. The functions in this file are pure: they depend only on the current state, not on earlier events.
 
 import { joinHistoryMin } from './limits.ts';
+import { oneLine } from './one-line.ts';
 import type { OperationView } from './operations.ts';
 import type { ServiceReport } from './report.ts';
+import { faultOf, reportText } from './report.ts';
 import type { Assignment } from './state/cluster-state.ts';
 import type { ClusterView, Decision } from './view.ts';
 
@@ -108,7 +110,8 @@ function advancedBy(
       reason: '',
     };
   }
-  const failed = report.state === 'failing' && isPermanent(report.reason);
+  const cause = faultOf(report) ?? '';
+  const failed = report.state === 'failing' && isPermanent(cause);
   const at = steps.findIndex(({ name }) => name === report.step);
   return {
     steps: steps.map(({ name }, i) => {
@@ -117,11 +120,11 @@ function advancedBy(
       return {
         name,
         state: failed ? 'failed' : 'running',
-        detail: report.detail,
-        ...(report.reason && { cause: report.reason }),
+        detail: oneLine(reportText(report)),
+        ...(cause && { cause }),
       };
     }),
     outcome: failed ? 'failed' : 'running',
-    reason: failed ? report.reason : '',
+    reason: failed ? cause : '',
   };
 }

@@ -91,3 +91,6 @@ export const jobIdMax = 67_043_328;
 
 /** Maximum number of entries in each list of a report, so that all reports fit into the member record. */
 export const reportListMax = 16;
+
+/** Size in bytes of JSON from which a report gets no further problems, so that all reports fit into the member record. */
+export const problemBytesMax = 600;

@@ -1,6 +1,7 @@
 // Which Kubernetes namespace belongs to which user or project, and with which IDs its pods use the shared folders. Pure.
 import { isShared, projectsFolder, storageInUse } from './home.ts';
 import { firstSharedId } from './limits.ts';
+import { statusIn } from './statuses.ts';
 import { noUsers, quotaBytes, settingsIn, type UserSettings } from './users.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -99,3 +100,6 @@ export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[
 /** The report of the member that keeps the namespaces. */
 export const keeperReport = ({ reports }: ViewNode) =>
   reports.find(each => each.service === service && each.role === service);
+
+export const keeperStatus = (node: ViewNode | undefined) =>
+  statusIn(node && keeperReport(node), 'namespaces');

@@ -9,11 +9,17 @@ export type Format = (typeof formats)[number];
 export const service = 'notify';
 export const secretName = 'notify/webhook';
 
+export const heartbeatSecret = 'notify/heartbeat';
+
+const address = z.url({ protocol: /^https?$/, error: 'must be an http or https address' }).optional();
+
 export const notifyShape = z.strictObject({
-  webhook: z
-    .url({ protocol: /^https?$/, error: 'must be an http or https address' })
+  heartbeatUrl: address.describe('Address of the heartbeat. It is stored as a secret, and not shown again.'),
+  heartbeat: z
+    .boolean()
     .optional()
-    .describe('Address of the webhook. It is stored as a secret, and not shown again.'),
+    .describe('Whether the leader pings the address of `clusterctl cluster notify heartbeat`.'),
+  webhook: address.describe('Address of the webhook. It is stored as a secret, and not shown again.'),
   format: z
     .enum([...formats, 'off'])
     .optional()
@@ -27,3 +33,6 @@ export function settingsFrom(value: unknown): z.infer<typeof notifyShape> | { re
 
 export const formatIn = ({ settings }: ClusterView) =>
   notifyShape.loose().safeParse(settings[service]?.settings).data?.format ?? 'off';
+
+export const hasHeartbeat = ({ settings }: ClusterView): boolean =>
+  notifyShape.loose().safeParse(settings[service]?.settings).data?.heartbeat === true;

@@ -2,11 +2,15 @@
 //
 // Every move is made of two changes. The leader replaces the standby, which DRBD then resyncs. The server hands over to a current standby.
 
-import { type Disruption, isEvacuating, isHere, type Work } from './drains.ts';
-import { mountReport, service, storageReport, usesReplicas } from './home.ts';
+import type { Continuity } from './availability.ts';
+import { type Disruption, hasQuorum, isEvacuating, isHere, type Work } from './drains.ts';
+import { mountReport, serverRole, service, storageInUse, storageReport, usesReplicas } from './home.ts';
 import { runningOperations } from './operations.ts';
+import type { Problem } from './problems/catalogue.ts';
+import { newProblem, problemText, sentenceOf } from './problems/catalogue.ts';
 import { isMeasuring, sitesOf } from './sites.ts';
 import { type Copy, copiesOf, type Place, type StorageChange, type Volume } from './state/storage.ts';
+import { statusIn } from './statuses.ts';
 import { isLaptop } from './tags.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
@@ -20,7 +24,7 @@ export const isSamePlace = (a: Place, b: Place | undefined) => a.node === b?.nod
 export const placeOn = ({ storage }: ClusterView, node: string): Place =>
   storage.disks.find(each => each.node === node) ?? { node, disk: '' };
 
-export const statusOf = (node: ViewNode | undefined) => (node && storageReport(node)?.status) ?? {};
+export const statusOf = (node: ViewNode | undefined) => statusIn(node && storageReport(node), 'copy');
 
 /** Whether the member is online, and has seen this copy working. */
 function isWorking(view: ClusterView, copy: Copy | undefined): boolean {
@@ -65,7 +69,7 @@ export function whyNoCopy(view: ClusterView, node: ViewNode): string | undefined
   const neededGib = view.storage.volume?.sizeGib ?? 1;
   if (runningOperations(view, 'remove').some(each => each.node === node.id)) return 'is leaving';
   if (isLaptop(node)) return 'is a laptop';
-  if (obstacle) return obstacle;
+  if (obstacle) return sentenceOf(obstacle);
   const isLost = node.awayMs >= replacedAfterMs && !view.storage.volume?.isStandbyCurrent;
   if (holdsCopy(view, node) && !isLost) return undefined;
   if (!isHere(node)) return 'is offline';
@@ -126,7 +130,8 @@ export function canStandbyServe(view: ClusterView): boolean {
   const { standby, isStandbyCurrent = false } = view.storage.volume ?? {};
   const node = memberAt(view, standby);
   // Any user can fill its system disk, but the copy has the space that it needs so far.
-  const hasObstacle = statusOf(node).obstacle && node && storageReport(node)?.reason !== 'copy-no-room';
+  const { obstacle } = statusOf(node);
+  const hasObstacle = obstacle !== undefined && obstacle.code !== 'copy-no-room';
   return isStandbyCurrent && isWorking(view, standby) && !hasObstacle;
 }
 
@@ -223,7 +228,7 @@ export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Dis
   ];
   if (!other || other.id === node.id) return because(`${node.name} has the only copy`, { isPermanent: true });
   const { obstacle } = statusOf(other);
-  if (obstacle) return because(`${other.name} ${obstacle}`, { isPermanent: true });
+  if (obstacle) return because(`${other.name} ${sentenceOf(obstacle)}`, { isPermanent: true });
   if (!isHere(other)) return because(`${other.name} is offline`, { awayMs: other.awayMs });
   if (isEvacuating(other)) return because(`${other.name} is drained`);
   if (!isStandbyCurrent) return because(`the copy on ${other.name} is not complete yet`);
@@ -258,3 +263,44 @@ export function removalDisruption(view: ClusterView, id: string): Disruption | u
     isPermanent: true,
   };
 }
+
+/** Says why no member serves the replicated folders; undefined if one does. */
+export function whyNotServed(view: ClusterView): Problem | undefined {
+  const { volume } = view.storage;
+  if (!volume) {
+    const reasons = view.nodes.map(each => `${each.name} ${whyNoCopy(view, each) ?? 'can'}`);
+    return newProblem('home-nowhere', { why: reasons.join('; ') });
+  }
+  if (isServed(view)) return undefined;
+  const server = memberAt(view, volume.server);
+  if (server && isHere(server)) return newProblem('home-starting', { member: server.name });
+  const heir = [volume.standby, ...volume.kept, ...volume.replaced]
+    .map(each => memberAt(view, each))
+    .find(each => each && isHere(each));
+  const rescue = heir ? problemText('use-copy', { heir: heir.name }) : problemText('no-copy-left');
+  if (!server) return newProblem('home-server-removed', { rescue });
+  if (heir && canFailOver(view))
+    return newProblem('home-failing-over', { member: server.name, heir: heir.name });
+  const why = volume.isStandbyCurrent ? '' : ', because it has the only current copy';
+  return newProblem('home-down', { member: server.name, why, rescue });
+}
+
+/** The standby takes over only if the log can record that. */
+const canFailOver = (view: ClusterView): boolean => canStandbyServe(view) && hasQuorum(view);
+
+export const homeContinuity: Continuity = {
+  title: 'the shared folders',
+  outage: view => {
+    const problem = storageInUse(view) === 'replicated' ? whyNotServed(view) : undefined;
+    return problem && { problem, role: serverRole };
+  },
+  survives(after, lost) {
+    const { volume } = after.storage;
+    if (!volume) return true;
+    const server = memberAt(after, volume.server);
+    if (!server || !isHere(server)) return canFailOver(after);
+    // A server that loses its standby confirms no write until the log knows.
+    const losesStandby = volume.isStandbyCurrent && volume.standby?.node === lost.id;
+    return !losesStandby || hasQuorum(after);
+  },
+};

@@ -1,14 +1,11 @@
 // A member's report on one of its roles. It is gossiped in the member's record, and the leader decides by it.
 import { z } from 'zod';
-import { reportListMax, textLengthMax } from './limits.ts';
-
-/** Text that is safe to show in a terminal or a log. */
-export const safeText = z
-  .string()
-  .max(textLengthMax)
-  .refine(value => !/\p{Cc}/u.test(value));
-const count = z.int().min(0);
-const list = <Item extends z.ZodType>(item: Item) => z.array(item).max(reportListMax).readonly();
+import type { Problem, ProblemCode } from './problems/catalogue.ts';
+import { catalogue, sentenceOf } from './problems/catalogue.ts';
+import { count, list, problemShape, safeText } from './report-fields.ts';
+import { problemFrom } from './service-error.ts';
+import type { RoleStatus } from './statuses.ts';
+import { statusShapeOf } from './statuses.ts';
 
 const reportStates = ['starting', 'ready', 'draining', 'drained', 'failing', 'released', 'absent'] as const;
 
@@ -40,89 +37,6 @@ const conditions = [
 ] as const;
 export type Condition = (typeof conditions)[number];
 
-/** An SSH host key, as in known_hosts (sshd(8)). */
-export const hostKey = z.string().regex(/^ssh-ed25519 [A-Za-z0-9+/]{68}$/);
-
-/** A package of ours, and the last day of its support. */
-const supportEnd = z.object({ name: safeText, version: safeText, day: safeText });
-export type SupportEnd = z.infer<typeof supportEnd>;
-/** A source package of Debian, and the package of ours that was built from an older version of it. */
-const newerSource = z.object({ name: safeText, version: safeText, ours: safeText });
-export type NewerSource = z.infer<typeof newerSource>;
-
-/** What a role has observed. Each role fills in only its own fields. */
-const status = z
-  .object({
-    /** The version of the settings that the role has given up on. Nobody needs to wait for it. */
-    rejectedVersion: count,
-    /** The health checks that fail, and their effect. */
-    failedChecks: list(z.object({ name: safeText, effect: safeText })),
-    /** The reason with which somebody other than ClusterOS has drained the node in SLURM. */
-    foreignDrain: safeText,
-    /** The addresses of the member outside the cluster's network, or those of the pods that may reach the kubelets. */
-    addresses: list(safeText),
-    hostKey,
-    /** The ID of a member at the same site; absent if the member has the tag, or is the first one there. */
-    near: safeText,
-    /** Why the member can have no copy of the shared folders. The text continues its name. */
-    obstacle: safeText,
-    /** The disk on which it would keep a copy, as in the log, and the size that the copy can reach there. */
-    disk: safeText,
-    capacityGib: count,
-    isSolidState: z.boolean(),
-    /** The space that it has reserved for its copy. */
-    sizeGib: count,
-    /** The IDs of its copies that have no problem, and of the one that it serves. */
-    workingCopies: list(count),
-    servedCopy: count,
-    /** The ID of its standby copy, if the kernel shows that this has every write that the server's has. */
-    provenCopy: count,
-    /** How far the server has compared the copies, and how much of them differs. */
-    comparedPercent: count,
-    differingKib: count,
-    /** The size to which the server wants the volume to grow. */
-    wantedGib: count,
-    /** The version of the users' settings whose quotas the server of the shared folders has set. */
-    quotaVersion: count,
-    /** The version of the users' settings whose users SLURM's accounting knows. It refuses the jobs of all others. */
-    accountingVersion: count,
-    /** The version of the users' settings that the namespaces, or the users' kubeconfigs, follow. */
-    kubernetesVersion: count,
-    /** Changes with the users' tokens for Kubernetes, and reveals nothing about them. */
-    credentialsId: safeText,
-    /** People from a directory service who have no shared home yet. */
-    homesWanted: list(z.object({ name: safeText, uid: count })),
-    /** The storage that the member has at /cluster. */
-    storage: safeText,
-    /** The version of the settings for which the member could switch to the next storage, or has switched. */
-    readyVersion: count,
-    /** The version of the settings for which the member has moved the files of the old storage. */
-    movedVersion: count,
-    /** How often in a row the member has failed to move files. */
-    failedMoves: count,
-    updates: z.object({
-      securityUpdates: count,
-      needsReboot: z.boolean(),
-      updatesUnknown: z.boolean(),
-      supportEnds: list(supportEnd).optional(),
-      newerSources: list(newerSource).optional(),
-    }),
-    /** Hash of the certificate authority on a k3s server. */
-    caHash: safeText,
-    /** ID of the server token that encrypts the server's datastore. */
-    serverTokenId: safeText,
-    /** ID of a recovery that this server can carry out. Only then does the leader revoke the roles of the other servers. */
-    canRecover: count,
-    /** ID of the recovery that this server has completed. */
-    recovered: count,
-    /** The fencing tokens of servers that have never joined, and have been unreachable for a long time. */
-    lostServers: list(count),
-    /** How far each node is that leaves Kubernetes, by the fencing token of its role. `waitsFor` is for the operator. */
-    leaves: list(z.object({ token: count, isDrained: z.boolean(), isGone: z.boolean(), waitsFor: safeText })),
-  })
-  .partial();
-export type RoleStatus = Readonly<z.infer<typeof status>>;
-
 export interface ServiceReport {
   readonly service: string;
   readonly role: string;
@@ -137,39 +51,75 @@ export interface ServiceReport {
   /** The step that is running or has failed; empty when the role is ready. */
   readonly step: string;
   /**
-   * Reason code, such as `slurmctld-missing`; empty if there is no problem. A ready role can also have a reason code, which then indicates
-   * a non-fatal problem.
+   * What is wrong, the most important first. A failing role has at least one problem, and a ready one may have some.
    */
-  readonly reason: string;
-  /** One-line description of the problem and how to fix it; may be empty. */
+  readonly problems?: readonly Problem[];
+  /** One line about what the role does or has done, without advice; may be empty. */
   readonly detail: string;
   /** Public ID of the service key in use. The ID reveals nothing about the key. */
   readonly keyId?: string;
   /** Version of the settings in use (`ClusterView.settings`); 0 for the defaults. */
   readonly settingsVersion?: number;
+  /** The version of the settings that the role has given up on. Nobody needs to wait for it. */
+  readonly rejectedVersion?: number;
   readonly conditions?: readonly Condition[];
+  /** Read it with `statusIn`. */
   readonly status?: RoleStatus;
   /** The drain of this node that was in force when the node made the observation; absent if there was none. */
   readonly drainId?: number;
 }
 
-export const reportShape = z.object({
-  service: safeText,
-  role: safeText,
-  token: count,
-  // A newer agent may report other states. `starting` is the safe reading: nobody relies on such a role, and nobody moves it.
-  state: safeText.transform(state => reportStates.find(known => known === state) ?? 'starting'),
-  step: safeText,
-  reason: safeText,
-  detail: safeText,
-  keyId: safeText.exactOptional(),
-  settingsVersion: count.exactOptional(),
-  conditions: list(safeText)
-    .transform(names => names.flatMap(name => conditions.find(known => known === name) ?? []))
-    .exactOptional(),
-  status: status.exactOptional(),
-  drainId: count.exactOptional(),
-}) satisfies z.ZodType<ServiceReport>;
+export const reportShape = z
+  .object({
+    service: safeText,
+    role: safeText,
+    token: count,
+    // A newer agent may report other states. `starting` is the safe reading: nobody relies on such a role, and nobody moves it.
+    state: safeText.transform(state => reportStates.find(known => known === state) ?? 'starting'),
+    step: safeText,
+    problems: list(problemShape).exactOptional(),
+    detail: safeText,
+    keyId: safeText.exactOptional(),
+    settingsVersion: count.exactOptional(),
+    rejectedVersion: count.exactOptional(),
+    conditions: list(safeText)
+      .transform(names => names.flatMap(name => conditions.find(known => known === name) ?? []))
+      .exactOptional(),
+    status: z.unknown().optional(),
+    drainId: count.exactOptional(),
+  })
+  .transform(({ status: given, ...report }, context): ServiceReport => {
+    const shape = statusShapeOf(report);
+    if (given === undefined || !shape) return report;
+    const { data: status } = shape.safeParse(given);
+    if (status) return { ...report, status };
+    context.addIssue({ code: 'custom', message: 'invalid status', path: ['status'] });
+    return z.NEVER;
+  });
+
+type Said = Partial<Pick<ServiceReport, 'problems' | 'detail'>>;
+
+/** The code of the report's most important problem; undefined if it has at most notices. */
+export const faultOf = (report: Said | undefined): ProblemCode | undefined =>
+  report?.problems?.find(({ code }) => catalogue[code].severity !== 'notice')?.code;
+
+/** Everything that a report says, in one line. */
+export function reportText(report: Said | undefined): string {
+  const { problems = [], detail = '' } = report ?? {};
+  return [...problems.map(sentenceOf), detail].filter(Boolean).join('; ');
+}
+
+export function withProblems<Report extends Said>(
+  report: Report,
+  ...added: readonly (Problem | undefined)[]
+): Report {
+  const problems = [...(report.problems ?? []), ...added.filter(each => each !== undefined)];
+  return problems.length === 0 ? report : { ...report, problems };
+}
+
+/** The fields of a report whose role has failed with `error`. */
+export const failedWith = (error: unknown) =>
+  ({ state: 'failing', problems: [problemFrom(error)], detail: '' }) as const;
 
 export const hasCondition = (report: ServiceReport | undefined, condition: Condition): boolean =>
   report?.conditions?.includes(condition) === true;

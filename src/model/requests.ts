@@ -10,6 +10,7 @@ import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadSha
 import { credentialShape } from './kubeconfig.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
+import { problemShape } from './report-fields.ts';
 import { restoreRequest } from './restore-request.ts';
 import { grantShape } from './subordinate-ids.ts';
 import { copiedHome, surveyShape as filesSurvey, repairedProject } from './tasks.ts';
@@ -70,7 +71,9 @@ const slurm = {
     }),
     none,
   ),
-  /** The dump of the accounting database. The offset 0 makes a new one. */
+  /** Makes a new dump of the accounting database, and answers whether that has worked. */
+  'slurm.dumpAccounts': request(z.null(), z.boolean()),
+  /** The last dump. */
   'slurm.accounts': request(z.object({ offset: count }), piece),
   /** Replaces the accounting database with the dump that the member `from` has taken out of a backup. */
   'slurm.restoreAccounts': request(z.object({ from: z.object({ id: text, address: text }) }), none),
@@ -114,7 +117,7 @@ const k3s = {
       /** `token` is empty for a server, which already has the cluster's server token. */
       z.object({ kind: z.literal('welcome'), token: text }),
       z.object({ kind: z.literal('wait'), detail: text }),
-      z.object({ kind: z.literal('refused'), reason: text, detail: text }),
+      z.object({ kind: z.literal('refused'), problem: problemShape }),
     ]),
   ),
   'k3s.hasRole': request(z.object({ token: count }), z.boolean()),
@@ -228,6 +231,7 @@ const machine = {
     z.object({ changes: list(renumberingShape), places: list(placeShape) }),
   ),
   'health.acceptGpus': request(none, none),
+  'notify.testHeartbeat': request(z.null(), none),
   'notify.test': request(none, none),
   /** Answers with null if the packages can be installed. */
   'packages.simulate': request(

@@ -1,5 +1,5 @@
-// The error type used by integrations: a machine-readable reason code, and a one-line message that includes the fix.
-import { detailLengthMax } from './limits.ts';
+// The error that controllers and integrations throw. It carries a problem from the catalogue.
+import { newProblem, type Problem, type ProblemCode, sentenceOf } from './problems/catalogue.ts';
 
 /** Whether the reconciler may repeat the failed step in the same pass. By default it does. */
 export interface RetryHints {
@@ -9,40 +9,35 @@ export interface RetryHints {
   readonly hasWaited?: boolean;
 }
 
-/** A failure with a reason code. */
+/** Its message is the problem's text and fix. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
-  readonly reason: string;
+  readonly problem: Problem;
+  readonly reason: ProblemCode;
   readonly isPermanent: boolean;
   readonly hasWaited: boolean;
 
-  /** @param detail one line: what failed, why, and the fix */
-  constructor(reason: string, detail: string, { isPermanent = false, hasWaited = false }: RetryHints = {}) {
-    super(oneLine(detail));
-    this.reason = reason;
+  constructor(problem: Problem, { isPermanent = false, hasWaited = false }: RetryHints = {}) {
+    super(sentenceOf(problem));
+    this.problem = problem;
+    this.reason = problem.code;
     this.isPermanent = isPermanent;
     this.hasWaited = hasWaited;
   }
 }
 
+/** A failure for which there is no advice. @param cause what has failed, and the words of the program or the kernel */
+export const unexpected = (cause: string, hints?: RetryHints): ServiceError =>
+  new ServiceError(newProblem('unexpected', { cause }), hints);
+
+export const problemFrom = (error: unknown): Problem => serviceErrorFrom(error).problem;
+
 /** Wraps an unexpected error, such as a full disk, as a temporary failure. */
 export function serviceErrorFrom(error: unknown): ServiceError {
   if (error instanceof ServiceError) return error;
-  return new ServiceError('unexpected', messageOf(error), { hasWaited: true });
+  return unexpected(messageOf(error), { hasWaited: true });
 }
 
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
-}
-
-/**
- * Converts `text` to a single line, and truncates it to the maximum length of a report message. Also replaces control characters, which a
- * user can put into file names and job names. The other members would reject a member record that contains one.
- */
-export function oneLine(text: string): string {
-  return text
-    .trim()
-    .replace(/\s*\n\s*/g, '; ')
-    .replace(/\p{Cc}/gu, ' ')
-    .slice(0, detailLengthMax);
 }

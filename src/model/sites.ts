@@ -1,4 +1,6 @@
 // Groups the members into sites: by the tag `site`, or else by the distances that they measure (src/controllers/sites). Pure.
+
+import { statusIn } from './statuses.ts';
 import { isLaptop } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -33,8 +35,8 @@ export function landmarksFor(nodes: ClusterView['nodes'], node: ViewNode): reado
 
 /** The ID of the landmark that the member has found; empty if it has found none, and undefined if it has never looked. */
 function nearOf(node: ViewNode): string | undefined {
-  const status = distanceReport(node)?.status;
-  return status ? (status.near ?? '') : node.facts.near;
+  const report = distanceReport(node);
+  return report?.status ? (statusIn(report, 'sites').near ?? '') : node.facts.near;
 }
 
 /** Returns the number of each member's site, by its ID. The site of the oldest member is 1. */

@@ -3,6 +3,7 @@
 import { runnerAwayMs, runnerIn } from '../model/backup.ts';
 import { isHere } from '../model/drains.ts';
 import type { OperationView } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import { dayMs, type OperationContext, StepFailure } from './operation.ts';
 
 /** Resolves with the member, and with the version of the settings that it must have. @throws Error while it is offline */
@@ -21,7 +22,7 @@ export function memberOf({ view }: OperationContext, { id, node }: OperationView
   if (!runner || (!isHere(runner) && runner.awayMs >= runnerAwayMs))
     throw new StepFailure(
       'member-offline',
-      `${runner?.name ?? 'the member'} went offline: run the command again`,
+      problemText('went-offline', { names: runner?.name ?? 'the member' }),
     );
   return { runner, step: { version: view().settings.backup?.version ?? 0, operation: id } };
 }

@@ -1,8 +1,9 @@
 // Makes a backup, reads it back once a week, and only then deletes old ones. A step that fails ends the operation, so nothing is deleted
 // after a partial backup or a failed check.
 
-import { mountReport, storageInUse } from '../model/home.ts';
+import { mountReport, mountStatus, storageInUse } from '../model/home.ts';
 import { stepIndexOf } from '../model/operations.ts';
+import { reportText } from '../model/report.ts';
 import { taskLimitMs as limitMs, memberOf, stopTasks } from './backup-member.ts';
 import { hourMs, progressOf, type Sequence } from './operation.ts';
 
@@ -21,10 +22,12 @@ export const backup: Sequence<'backup'> = {
         // One change of the configuration can choose both the storage and the repository.
         const storage = storageInUse(context.view());
         const isMounting =
-          operation.spec.creates && storage !== 'none' && mountReport(runner)?.status?.storage !== storage;
+          operation.spec.creates && storage !== 'none' && mountStatus(runner).storage !== storage;
         return (
           (packages === undefined ? undefined : `${runner.name}: ${packages || 'installing restic'}`) ??
-          (isMounting ? `${runner.name}: ${mountReport(runner)?.detail ?? 'mounting /cluster'}` : undefined)
+          (isMounting
+            ? `${runner.name}: ${reportText(mountReport(runner)) || 'mounting /cluster'}`
+            : undefined)
         );
       },
     },

@@ -5,6 +5,7 @@ import { type LeaveProgress, leaveProgress } from '../integrations/k3s/leader/le
 import { recoveryOf } from '../integrations/k3s/view.ts';
 import { service } from '../model/k3s.ts';
 import type { OperationView } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import { dayMs, jobsLimitMs, type OperationContext, type Sequence, StepFailure } from './operation.ts';
 
 /** A step that ends when `isDone` says so. @param usually what it waits for, unless a member says more */
@@ -42,8 +43,7 @@ export const leaveRole: Sequence<'leave'> = {
   whyIrreversible(view, operation) {
     if (leaveProgress(view, operation).isDrained)
       return 'the node is being deleted from Kubernetes. It joins again if its settings allow that';
-    if (isLeaveWanted(view, operation))
-      return 'the member would keep a role that it must not have any more. First give it the role back with "clusterctl config edit". If it is lost, run "clusterctl member remove"';
+    if (isLeaveWanted(view, operation)) return problemText('leave-irreversible');
     return undefined;
   },
 };

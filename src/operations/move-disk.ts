@@ -2,6 +2,7 @@
 
 import { storageReport } from '../model/home.ts';
 import { isSamePlace, isServed, memberAt, placeOn, wantedPlaces, whyNoCopy } from '../model/placement.ts';
+import { faultOf, reportText } from '../model/report.ts';
 import { copiesOf } from '../model/state/storage.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import { hourMs, jobsLimitMs, type Sequence, StepFailure } from './operation.ts';
@@ -49,7 +50,7 @@ export const moveDisk: Sequence<'move-disk'> = {
         if (own.length === 1 && isSamePlace(place, own[0]) && isCurrent && isServed(view)) return undefined;
         const server = memberAt(view, volume.server);
         const report = server && storageReport(server);
-        return report?.reason ? report.detail : 'moving the server of the shared folders';
+        return faultOf(report) ? reportText(report) : 'moving the server of the shared folders';
       },
     },
   ],

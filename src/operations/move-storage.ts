@@ -2,8 +2,17 @@
 // mount, and an operator can turn back at any point. The members do the work (controllers/homes/mount-role.ts).
 
 import { isHere, keepReason } from '../model/drains.ts';
-import { type HomeSettings, mountReport, service, settingsIn, storageMembers } from '../model/home.ts';
+import {
+  type HomeSettings,
+  mountReport,
+  mountStatus,
+  service,
+  settingsIn,
+  storageMembers,
+} from '../model/home.ts';
 import { type OperationOf, runningOperations } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
+import { reportText } from '../model/report.ts';
 import { isLaptop } from '../model/tags.ts';
 import type { ClusterView, Decision, ViewNode } from '../model/view.ts';
 import {
@@ -44,13 +53,13 @@ function stateOf(context: OperationContext, operation: Move) {
   return { view, move, version, save };
 }
 
-const detailOf = (member: ViewNode) => mountReport(member)?.detail || 'waiting for its report';
-const hasGivenUp = (member: ViewNode) => (mountReport(member)?.status?.failedMoves ?? 0) >= failedMovesMax;
+const detailOf = (member: ViewNode) => reportText(mountReport(member)) || 'waiting for its report';
+const hasGivenUp = (member: ViewNode) => (mountStatus(member).failedMoves ?? 0) >= failedMovesMax;
 
 /** Only a report about the present settings counts. */
 function lackingReadiness(context: OperationContext, operation: Move, member: ViewNode): string | undefined {
   const { version } = stateOf(context, operation);
-  return mountReport(member)?.status?.readyVersion === version ? undefined : detailOf(member);
+  return mountStatus(member).readyVersion === version ? undefined : detailOf(member);
 }
 
 export const moveStorage: Sequence<'move-storage'> = {
@@ -125,7 +134,7 @@ export const moveStorage: Sequence<'move-storage'> = {
         if (chosen && hasGivenUp(chosen))
           throw new StepFailure('task-failed', `${chosen.name}: ${detailOf(chosen)}`);
         if (chosen)
-          return mountReport(chosen)?.status?.movedVersion === version
+          return mountStatus(chosen).movedVersion === version
             ? undefined
             : `${chosen.name}: ${detailOf(chosen)}`;
         const candidates = [...storageMembers(view), ...named].filter(each =>
@@ -150,7 +159,7 @@ export const moveStorage: Sequence<'move-storage'> = {
     const move = moveIn(view, operation);
     if (!move) return settingsIn(view)?.storage === to ? 'all files have moved' : undefined;
     if (move.stage !== 'copying' || canTurnBack(move)) return undefined;
-    return `some files are in each storage. If a member is lost, remove it. To go back, run "clusterctl home set ${from}"`;
+    return problemText('move-irreversible', { from });
   },
 
   /** Before the switch, nothing has changed. After it, the files that have moved go back in an operation of their own. */

@@ -4,6 +4,7 @@ import type { Services } from '../model/availability.ts';
 import type { TaskStatus } from '../model/backup.ts';
 import type { Section } from '../model/config.ts';
 import type { Operation, OperationKind, OperationOf, SpecOf } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../model/requests.ts';
 import type { CommandOf, OperatorCommand } from '../model/state/command.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
@@ -132,8 +133,5 @@ export function kubernetesObstacle(
   if (!roles.some(each => each.service === 'k3s' && each.node === node.id)) return undefined;
   if (nodes.some(each => each.id !== node.id && each.capabilities.includes('k3s-node')))
     return `waiting for ${node.name} to leave Kubernetes`;
-  throw new StepFailure(
-    'needed',
-    `${node.name} is the only Kubernetes server: install k3s on another member first`,
-  );
+  throw new StepFailure('needed', problemText('only-k3s-server', { member: node.name }));
 }

@@ -3,6 +3,7 @@
 import { type Services, workLeft } from '../model/availability.ts';
 import { type Disruption, isEvacuating, isHere } from '../model/drains.ts';
 import { type OperationOf, rebootsIn, stepOf } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import type { OperationContext, Sequence } from './operation.ts';
 import { dayMs, hourMs, jobsLimitMs, kubernetesObstacle, StepFailure } from './operation.ts';
@@ -82,11 +83,8 @@ export const removeMember: Sequence<'remove'> = {
         }
         if (present.length > 1 && (obstacle === undefined || waitedMs <= rebootTimeoutMs)) return obstacle;
         if (present.length > 1)
-          throw new StepFailure('needed', `${obstacle}: start it or remove it, and try again`);
-        throw new StepFailure(
-          'only-voter',
-          `${spec.name} is the only voter, and no other member can replace it: start or add another member and try again`,
-        );
+          throw new StepFailure('needed', problemText('voter-needed', { obstacle: obstacle ?? '' }));
+        throw new StepFailure('only-voter', problemText('only-voter', { member: spec.name }));
       },
     },
     {

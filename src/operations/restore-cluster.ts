@@ -5,6 +5,7 @@ import type { Section } from '../model/config.ts';
 import { isHere } from '../model/drains.ts';
 import { sharedFolder, storageInUse, storagePackages } from '../model/home.ts';
 import { keeperReport } from '../model/namespaces.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import { accountingMemberIn } from '../model/slurm.ts';
 import { backupMember, stopTasks, taskLimitMs } from './backup-member.ts';
 import type { OperationContext, OperationStepOf, Sequence } from './operation.ts';
@@ -62,10 +63,7 @@ export const restoreCluster: Sequence<'restore'> = {
       async run(context, { id, spec: { backup, hasHomes } }) {
         if (!hasHomes) return undefined;
         if (storageInUse(context.view()) === 'none')
-          throw new StepFailure(
-            'not-restored',
-            'the files need a shared storage: run "clusterctl home set", and repeat the restore',
-          );
+          throw new StepFailure('not-restored', problemText('restore-needs-storage'));
         const { runner, version } = backupMember(context);
         const what = { path: sharedFolder, to: '', backup, overwrite: false, dryRun: false };
         const request = { ...what, version, operation: id, uid: 0, isNewCluster: true };
@@ -125,10 +123,7 @@ export const restoreCluster: Sequence<'restore'> = {
           return 'waiting for Kubernetes';
         if (!(await context.ask(runner, 'backup.extractObjects', { version, backup }))) return undefined;
         if (waitedMs < detectionMs) return 'waiting for k3s to be installed';
-        throw new StepFailure(
-          'not-restored',
-          'only the objects of Kubernetes are not restored: run "clusterctl k3s enable", and then "clusterctl backup restore --kubernetes"',
-        );
+        throw new StepFailure('not-restored', problemText('restore-needs-k3s'));
       },
     },
   ],

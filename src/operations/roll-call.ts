@@ -2,6 +2,7 @@
 
 import { isHere } from '../model/drains.ts';
 import { type OperationKind, type OperationOf, stepIndexOf } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import { isLaptop } from '../model/tags.ts';
 import type { ClusterView } from '../model/view.ts';
 import { type OperationContext, type OperationStepOf, StepFailure } from './operation.ts';
@@ -38,7 +39,7 @@ export async function callRoll(
     const names = lost.map(({ name }) => name).join(', ');
     // A laptop comes and goes, and catches up like a member that was away from the start.
     if (answers.ifAbsent === 'fail' && !lost.every(isLaptop))
-      throw new StepFailure('member-offline', `${names} went offline: run the command again`);
+      throw new StepFailure('member-offline', problemText('went-offline', { names }));
     const earlier = operation.steps[stepIndexOf(operation)]?.note;
     return {
       members,

@@ -1,5 +1,6 @@
 // The operations that are lists of steps, and whether any operation can be cancelled. Pure.
 import type { OperationKind, OperationOf, OperationView } from '../model/operations.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import type { ClusterView } from '../model/view.ts';
 import { backup, checkBackup } from './backup.ts';
 import { leaveRole } from './leave-role.ts';
@@ -27,12 +28,9 @@ export const sequences = [
   recoverDatastore,
 ] as readonly Sequence[];
 
-const joinReason =
-  'the cluster keeps trying to give each member its roles, and ends this when the role has moved. To take the member out of use, run "clusterctl member drain"';
-
 /** Says why a running operation must go on, and what to do instead; undefined if it can be cancelled now. */
 export function whyNotCancellable(view: ClusterView, operation: OperationView): string | undefined {
-  if (operation.kind === 'join') return joinReason;
+  if (operation.kind === 'join') return problemText('join-irreversible');
   const sequence = sequences.find(({ kind }) => kind === operation.kind);
   return sequence?.whyIrreversible?.(view, operation as OperationOf<OperationKind>);
 }

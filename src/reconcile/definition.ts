@@ -1,7 +1,8 @@
 // What a controller declares about itself, and what it receives from the agent.
 
 import type { Host } from '../host/host.ts';
-import type { DescribedProblem } from '../model/problems.ts';
+import type { Problem } from '../model/problems/catalogue.ts';
+import type { Finding } from '../model/problems/finding.ts';
 import type { ServiceRecord } from '../model/state/command.ts';
 import type { StorageChange } from '../model/state/storage.ts';
 import type { ClusterView } from '../model/view.ts';
@@ -39,16 +40,14 @@ export interface Software {
    * The error message and fix to show if `enabled` is true but the software is missing. The software counts as missing if no capability
    * starts with `NAME-`.
    */
-  readonly notInstalled: string;
+  readonly notInstalled: Problem;
   /** Join steps that the service depends on, such as `munge`. `clusterctl doctor` checks them first and shows them separately. */
   readonly prerequisites?: readonly string[];
   /** Returns the installed version; undefined if it is unknown. */
   version(host: Host): Promise<string | undefined>;
   /** Returns problems on this machine that do not prevent the service from running. `clusterctl doctor` reports them in a note. */
-  warnings?(host: Host, timeoutMs: number): Promise<readonly Warning[]>;
+  warnings?(host: Host, timeoutMs: number): Promise<readonly Problem[]>;
 }
-
-export type Warning = readonly [text: string, fix: string];
 
 export interface Context {
   /** The agent's data folder. */
@@ -80,9 +79,10 @@ export interface Context {
   readonly catchUp: () => Promise<boolean>;
   /** Updates this member's capabilities, because software was installed or removed. */
   readonly detectSoftware: () => Promise<void>;
-  /** Resolves with the ID of the leader; empty if there is none. */
+  /** Resolves with the ID of the last leader that this member knows, which may be gone; empty if there is none. */
   readonly leader: () => Promise<string>;
-  readonly problems: () => Promise<readonly DescribedProblem[]>;
+  /** Resolves with what `clusterctl status` knows, including the problems that others explain. */
+  readonly findings: () => Promise<readonly Finding[]>;
   /** Resolves with the text that `clusterctl backup export` writes. */
   readonly stateBackup: () => Promise<string>;
   /** Opens the operation for a backup. Does nothing if the cluster cannot do that now. */

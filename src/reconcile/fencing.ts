@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { SerialQueue } from '../host/serial.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Assignment } from '../model/state/cluster-state.ts';
 
@@ -33,8 +34,9 @@ async function admitNext(host: Host, file: string, { service, role, token }: Ass
   const key = `${service}/${role}`;
   const newest = tokens[key] ?? 0;
   if (token < newest) {
-    const detail = `rejected an outdated ${service} ${role} role assignment: its token is ${token}, but this node has already used token ${newest}`;
-    throw new ServiceError('stale-token', detail, { isPermanent: true });
+    throw new ServiceError(newProblem('stale-token', { service, role, token, newest }), {
+      isPermanent: true,
+    });
   }
   if (token > newest)
     await host.writeFile(file, `${JSON.stringify({ ...tokens, [key]: token })}\n`, { mode: 0o600 });
@@ -45,8 +47,6 @@ async function read(host: Host, file: string): Promise<Readonly<Record<string, n
   try {
     return z.record(z.string(), z.int()).parse(JSON.parse(text));
   } catch {
-    const fix = 'check which roles this node has ("clusterctl members"), then delete the file';
-    const detail = `${file} is damaged, so outdated role assignments cannot be detected: ${fix}`;
-    throw new ServiceError('fencing-damaged', detail, { isPermanent: true });
+    throw new ServiceError(newProblem('fencing-damaged', { file }), { isPermanent: true });
   }
 }

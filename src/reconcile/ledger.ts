@@ -4,6 +4,7 @@ import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { SerialQueue } from '../host/serial.ts';
 import { noShare, type Share, shareShape, sharesOf, unionOf } from '../model/division.ts';
+import { problemText } from '../model/problems/catalogue.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 
 type Side = 'jobs' | 'pods';
@@ -57,7 +58,7 @@ export class Ledger {
     try {
       return text === undefined ? noShare : shareShape.parse(JSON.parse(text));
     } catch {
-      throw new Error(`${this.#fileOf(side)} is damaged: delete it`);
+      throw new Error(problemText('ledger-damaged', { file: this.#fileOf(side) }));
     }
   }
 }

@@ -1,8 +1,11 @@
 // Brings one role on this machine into its desired state. Runs one step at a time, and observes the machine again after each step.
 import pRetry from 'p-retry';
 import type { Host } from '../host/host.ts';
+import { oneLine } from '../model/one-line.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
 import type { ServiceReport } from '../model/report.ts';
-import { messageOf, oneLine, ServiceError, serviceErrorFrom } from '../model/service-error.ts';
+import { failedWith, withProblems } from '../model/report.ts';
+import { messageOf, ServiceError } from '../model/service-error.ts';
 import type { Assignment } from '../model/state/cluster-state.ts';
 import type { ClusterView } from '../model/view.ts';
 import type { Fence } from './fencing.ts';
@@ -66,7 +69,6 @@ export async function reconcile(
     token: assignment.token,
     state: 'starting',
     step: '',
-    reason: '',
     detail: '',
     ...change,
   });
@@ -97,8 +99,7 @@ export async function reconcile(
     return report({ step: part, detail });
   } catch (error) {
     if (error instanceof Waiting) return report({ step: error.part, detail: oneLine(error.detail) });
-    const { reason, message: detail } = serviceErrorFrom(error);
-    return report({ state: 'failing', step: part || first, reason, detail });
+    return report({ ...failedWith(error), step: part || first });
   }
 }
 
@@ -114,13 +115,14 @@ export async function maintain(
   isHeld = () => true,
 ): Promise<ServiceReport> {
   let report = ready;
-  for (const { problem, warns, run } of steps) {
+  for (const { what, warns, run } of steps) {
     if (!isHeld()) break;
-    const change = await run(host, view, report).catch(error => ({
-      detail: `${problem}: ${messageOf(error)}`,
-      ...(warns && { reason: serviceErrorFrom(error).reason }),
-    }));
-    report = { ...report, ...change };
+    const outcome = await run(host, view, report).catch((error): Partial<ServiceReport> => {
+      const cause = messageOf(error);
+      return warns ? { problems: [newProblem(warns, { what, cause })] } : { detail: `${what}: ${cause}` };
+    });
+    const { problems = [], ...change } = outcome ?? {};
+    report = withProblems({ ...report, ...change }, ...problems);
   }
   return { ...report, detail: oneLine(report.detail) };
 }
@@ -132,6 +134,5 @@ export const readyReport = (service: string, role: string): ServiceReport => ({
   token: 0,
   state: 'ready',
   step: '',
-  reason: '',
   detail: '',
 });

@@ -1,6 +1,7 @@
 // Slows down a step that a role needs again and again, such as the start of a daemon that keeps exiting.
 
 import { backoffMs } from '../host/backoff.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
 import type { ServiceReport } from '../model/report.ts';
 import { ServiceError } from '../model/service-error.ts';
 import { failure, type Step } from './step.ts';
@@ -26,12 +27,10 @@ export class StartLimit {
       this.#attempts.set(summary, { goal: limit.goal, count: count + 1, atMs: nowMs });
       return step;
     }
-    const own = {
-      reason: 'restarting',
-      detail: `the agent had to ${summary} several times, and now waits between attempts: ${limit.hint}`,
-    };
-    const { reason, detail } = before?.state === 'failing' ? before : own;
-    return failure(part, summary, new ServiceError(reason, detail, { hasWaited: true }));
+    const own = newProblem('restarting', { action: summary, place: limit.place });
+    // The reason for which the last attempt has failed says more.
+    const [problem = own] = (before?.state === 'failing' && before.problems) || [];
+    return failure(part, summary, new ServiceError(problem, { hasWaited: true }));
   }
 
   /** Call this when the role is ready. */

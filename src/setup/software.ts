@@ -4,8 +4,9 @@ import { systemOf } from '../host/os-release.ts';
 import { ask, hasMysql, installedOn, simulate } from '../integrations/apt/apt.ts';
 import { machineObstacle, systemDiskObstacle } from '../integrations/drbd/requirements.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
-import { mungeFault, updateMunge } from '../integrations/slurm/vulnerabilities.ts';
+import { mungeFault } from '../integrations/slurm/vulnerabilities.ts';
 import { storagePackages } from '../model/home.ts';
+import { sentenceOf, wordsOf } from '../model/problems/catalogue.ts';
 import { accountingPackages, localNames, mpiPackages } from '../model/releases.ts';
 import { messageOf } from '../model/service-error.ts';
 import { shipped } from '../model/shipped.ts';
@@ -69,13 +70,14 @@ async function chooseMunge(host: Host, { installer }: SoftwareWish, present: str
   const hasFix = candidate !== '' && mungeFault(candidate) === undefined;
   if (hasFix && installer !== 'nobody') return { needsUpdate: present !== undefined, findings: [] };
   const version = present ?? candidate;
-  const why = version ? mungeFault(version) : undefined;
-  if (why === undefined) return { needsUpdate: false, findings: [] };
+  const fault = version ? mungeFault(version) : undefined;
+  if (fault === undefined) return { needsUpdate: false, findings: [] };
+  const { text: why, fix } = wordsOf(fault);
   const finding = hasFix
-    ? { why, fix: updateMunge }
+    ? { why, fix }
     : {
         why: `${why}, and this machine's package lists have no fix`,
-        fix: `turn on the distribution's security updates, and ${updateMunge}. If that does not help, move to a later release`,
+        fix: `turn on the distribution's security updates, and ${fix}. If that does not help, move to a later release`,
       };
   return { needsUpdate: false, findings: [{ ...finding, isWarning: true }] };
 }
@@ -108,7 +110,7 @@ async function storageFindings(host: Host, usesTailnet: boolean): Promise<readon
   const warning = (why: string, fix: string) => [{ why, fix, isWarning: true }];
   if (obstacle !== undefined)
     return warning(
-      `the cluster starts without shared homes, because this machine ${obstacle}`,
+      `the cluster starts without shared homes, because this machine ${sentenceOf(obstacle)}`,
       'add a member that can store them, or choose another storage: see "clusterctl home --help"',
     );
   return usesTailnet

@@ -4,17 +4,16 @@ import type { Host } from '../host/host.ts';
 import { grantsFor } from '../integrations/tailscale/grants.ts';
 import type { Prefs, Status } from '../integrations/tailscale/schemas.ts';
 import { stageOf } from '../integrations/tailscale/stage.ts';
-import {
-  expiryOf,
-  relayProblem,
-  shieldsProblem,
-  sshProblem,
-  type TailnetProblem,
-} from '../integrations/tailscale/warnings.ts';
+import { expiryProblem, shieldsProblem, sshProblem } from '../integrations/tailscale/warnings.ts';
+import type { Problem } from '../model/problems/catalogue.ts';
+import { newProblem, wordsOf } from '../model/problems/catalogue.ts';
 import type { Finding } from './checks.ts';
 
-const here = (problem: TailnetProblem | undefined, isWarning: boolean) =>
-  problem && { why: `on this machine, ${problem.why.replace(/^its /, 'the ')}`, fix: problem.fix, isWarning };
+function here(problem: Problem | undefined, isWarning: boolean): Finding | undefined {
+  if (!problem) return undefined;
+  const { text, fix } = wordsOf(problem);
+  return { why: `on this machine, ${text.replace(/^its /, 'the ')}`, fix, isWarning };
+}
 
 /** @param nowMs milliseconds since the Unix epoch */
 export function tailnetFindings(status: Status, prefs: Prefs, nowMs: number): readonly Finding[] {
@@ -30,7 +29,7 @@ export function tailnetFindings(status: Status, prefs: Prefs, nowMs: number): re
     isOn && !TUN && { why, fix },
     here(shieldsProblem(prefs), false),
     here(sshProblem(prefs), true),
-    isOn && here(expiryOf(Self, nowMs), true),
+    isOn && here(expiryProblem(Self, nowMs), true),
     isOn &&
       Self?.Tags.length === 0 && {
         why: "this machine stays its owner's on the tailnet, so the cluster's users can reach from here what the owner can",
@@ -56,7 +55,10 @@ export async function relayFindings(host: Host, peer: string): Promise<readonly 
   const { exitCode, stdout } = await host.run('tailscale', ['ping', '--c=5', '--timeout=2s', ip], {
     timeoutMs: 30_000,
   });
-  const problem = exitCode !== 0 && /via DERP/.test(stdout) && here(relayProblem([ip]), true);
+  const problem =
+    exitCode !== 0 &&
+    /via DERP/.test(stdout) &&
+    here(newProblem('relay-before-joining', { names: ip }), true);
   return problem ? [problem] : [];
 }
 

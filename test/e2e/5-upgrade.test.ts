@@ -7,6 +7,7 @@ import { after } from 'node:test';
 import { version } from '../../src/api/version.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../harness/cluster/observe.ts';
 import { fullLab, startCluster } from '../harness/cluster/start.ts';
+import { watchStatus } from '../harness/cluster/status-watch.ts';
 import { checkLoad, restartHalted, startLoad } from '../harness/cluster/steady-load.ts';
 import { must } from '../harness/command.ts';
 import { exec } from '../harness/exec.ts';
@@ -97,10 +98,13 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
   let isOver = false;
   const firmware = restartHalted(lab, rebooting, onHalt, () => isOver);
   const patiently = (script: string) => login.run(['sh', '-c', script], { timeoutMs: 1_500_000 });
-  const said = await guide.follow('Upgrade', patiently).finally(() => {
+  const watched = await watchStatus(login, () => guide.follow('Upgrade', patiently)).finally(() => {
     isOver = true;
   });
-  t.diagnostic(`${said}finished after ${secondsSince(startMs)} s`);
+  t.diagnostic(`${watched.summary}; alarms: ${watched.alarms.join('; ')}`);
+  // The killed leader is an alarm, but the reboots are not.
+  assert.doesNotMatch(watched.alarms.join('\n'), /was shut down/);
+  t.diagnostic(`${watched.result}finished after ${secondsSince(startMs)} s`);
   assert.equal(await firmware, 1, 'two machines were down at once');
   assert.deepEqual(halts.toSorted(), ['node-a', 'node-b', 'node-c']);
   assert.deepEqual(await versionsOf(lab.hosts, 'clusteros'), Array(4).fill('9.0.0'));

@@ -433,7 +433,7 @@ step('a deleted table comes back, and status and doctor report it if that is imp
     return exitCode !== 0 && /open to the LAN because nft is not installed/.test(stdout);
   });
   const doctor = await a.run(['node-agent', 'doctor']);
-  assert.match(doctor.stdout, /firewall.*firewall-off/);
+  assert.match(doctor.stdout, /firewall.*nft-missing/);
   assert.notEqual(doctor.exitCode, 0);
   await shell(a, 'mv /usr/sbin/nft.away /usr/sbin/nft');
   await waitForHealthy(a);

@@ -91,6 +91,7 @@ export const runBy = {
   ],
   'faults/health/machines.test.ts': ['Add a health check'],
   'faults/health/reboots.test.ts': ['Reboot a machine'],
+  'faults/health/causes.test.ts': ['Notice when all machines are off'],
   'faults/fleet/install.test.ts': [
     'Machines that run Debian or Ubuntu',
     'Without Tailscale',

@@ -13,6 +13,7 @@ import { checksRole, decideHealth } from '../../src/model/checks.ts';
 import { isCurrent, isHere } from '../../src/model/drains.ts';
 import {
   decideStorage,
+  homeContinuity,
   homeDisruptions,
   homeWork,
   memberAt,
@@ -252,6 +253,7 @@ export class FleetWorld {
           ];
         }),
         decide: decideHome,
+        continuity: homeContinuity,
         workLeft: homeWork,
         disruptions: homeDisruptions,
         removalDisruption,

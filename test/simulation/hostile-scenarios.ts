@@ -307,7 +307,6 @@ const report = {
   token: 3,
   state: 'ready',
   step: '',
-  reason: '',
   detail: '',
 } as const;
 

@@ -94,7 +94,7 @@ scenario(
     kube.k3s.kube.addPod({ name: 'lone', node: name, kind: 'bare' });
     await setRoles({ [name]: 'none' });
     await kube.run(minuteMs);
-    assert.match(refusalOf(world, 'leave') ?? '', /First give it the role back/);
+    assert.match(refusalOf(world, 'leave') ?? '', /first give it the role back/);
     await setRoles({});
     assert.equal(refusalOf(world, 'leave'), undefined);
     await cancel(world, 'leave');

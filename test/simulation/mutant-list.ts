@@ -14,6 +14,33 @@ export interface Mutant {
 }
 
 const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
+  'src/model/placement.ts': [
+    {
+      name: 'status counts on a standby that cannot serve',
+      caughtBy: 'S130',
+      saying: 'I29',
+      from: 'if (!server || !isHere(server)) return canFailOver(after);',
+      to: 'if (!server || !isHere(server)) return volume.isStandbyCurrent && hasQuorum(after);',
+    },
+  ],
+  'src/integrations/slurm/plan/availability.ts': [
+    {
+      name: 'status counts on any member for the SLURM controller',
+      caughtBy: 'S130',
+      saying: 'I29',
+      from: "decideSlurm(after).some(({ kind }) => kind === 'move')",
+      to: 'after.nodes.some(isHere)',
+    },
+  ],
+  'src/agent/health/observe.ts': [
+    {
+      name: 'a reboot does not explain the absence of its member',
+      caughtBy: 'S131',
+      saying: 'I30',
+      from: "['reboot', 'check'].includes(stepOf(reboot))",
+      to: "['check'].includes(stepOf(reboot))",
+    },
+  ],
   'src/election/replica.ts': [
     {
       name: 'a vote is sent before it is saved',

@@ -111,7 +111,6 @@ function exclusiveIntegration(
     token: assignment.token,
     state,
     step: '',
-    reason: '',
     detail: '',
   });
   return {

@@ -10,6 +10,7 @@ import './k3s-scenarios.ts';
 import { type Finished, type Scenario, scenarios } from './scenario.ts';
 import './operations-scenarios.ts';
 import './scenarios.ts';
+import './status-scenarios.ts';
 import './storage-scenarios.ts';
 import './swarm-scenarios.ts';
 import type { Task } from './seed-worker.ts';

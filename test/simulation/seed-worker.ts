@@ -5,6 +5,7 @@ import './k3s-scenarios.ts';
 import { scenarios } from './scenario.ts';
 import './operations-scenarios.ts';
 import './scenarios.ts';
+import './status-scenarios.ts';
 import './storage-scenarios.ts';
 import './swarm-scenarios.ts';
 

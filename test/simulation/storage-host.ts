@@ -28,6 +28,8 @@ export class StorageHost extends MemoryHost {
   hasLostDisk = false;
   isServing = false;
   isMuted = false;
+  /** Whether XFS has shut the volume down. Only the agent sees that here. */
+  isShutDown = false;
   #minor = '';
   #boots = 0;
   readonly #loops = new Set<string>();
@@ -46,6 +48,10 @@ export class StorageHost extends MemoryHost {
     const programs: Readonly<Record<string, Program>> = {
       drbdsetup: args => (this.#drbdsetup(args) ? {} : failed('State change failed')),
       drbdmeta: args => this.#drbdmeta(args),
+      fallocate: args => {
+        this.put(args.at(-1) ?? '', '');
+        return {};
+      },
       findmnt: () => ({ stdout: '/dev/nvme0n1p2' }),
       journalctl: () => ({ stdout: this.device?.kernelLog ?? '' }),
       lsblk: () => ({ stdout: '0 0' }),
@@ -62,23 +68,17 @@ export class StorageHost extends MemoryHost {
         for (const folder of args.slice(2)) this.#delete(folder);
         return {};
       },
-      stat: ([format]) => ({
-        stdout:
-          { '--format=%b %B': `${sizeGib} ${2 ** 30}`, '--format=%Y': '1700000000' }[format ?? ''] ?? '',
-      }),
+      stat: ([format]) =>
+        this.isShutDown && format === '--format=%i'
+          ? failed('stat: cannot statx: Input/output error')
+          : {
+              stdout:
+                { '--format=%b %B': `${sizeGib} ${2 ** 30}`, '--format=%Y': '1700000000' }[format ?? ''] ??
+                '',
+            },
       systemctl: args => this.#systemctl(args),
     };
-    for (const name of [
-      'chattr',
-      'conntrack',
-      'fallocate',
-      'mkfs.xfs',
-      'rpc.nfsd',
-      'sync',
-      'tee',
-      'touch',
-      'truncate',
-    ])
+    for (const name of ['chattr', 'conntrack', 'mkfs.xfs', 'rpc.nfsd', 'sync', 'tee', 'touch', 'truncate'])
       this.programs.set(name, () => ({}));
     for (const [name, program] of Object.entries(programs)) this.programs.set(name, program);
   }

@@ -11,7 +11,8 @@ import { Refusal } from '../../src/agent/request/refusal.ts';
 import { CopyRole } from '../../src/controllers/homes/copy-role.ts';
 import { homeRequests } from '../../src/controllers/homes/requests.ts';
 import { homeAnswerTimeoutMs } from '../../src/host/limits.ts';
-import { decideStorage, isServed } from '../../src/model/placement.ts';
+import { decideStorage, homeContinuity, isServed } from '../../src/model/placement.ts';
+import { reportText } from '../../src/model/report.ts';
 import { emptyStorage, type Storage, type Volume } from '../../src/model/state/storage.ts';
 import type { Controller } from '../../src/reconcile/controller.ts';
 import type { Drbd } from './drbd.ts';
@@ -34,12 +35,13 @@ export class StorageWorld {
   #storage: Storage = emptyStorage;
   #unique = 0;
 
-  constructor(seed: number, nodes: number) {
+  /** @param others the other controllers of a machine */
+  constructor(seed: number, nodes: number, others: (machine: Machine) => readonly Controller[] = () => []) {
     this.world = new World({
       seed,
       nodes,
       host: name => this.#host(name),
-      integrations: name => [this.#controller(this.#named(name))],
+      integrations: name => [this.#controller(this.#named(name)), ...others(this.#named(name))],
       onStarted: agent => this.#agents.get(this.#withId(agent.options.id))?.resolve(agent),
     });
     this.#tick();
@@ -206,6 +208,7 @@ export class StorageWorld {
     return {
       name: 'home',
       roleGroups: [role],
+      continuity: homeContinuity,
       decide: view =>
         view.settings.home
           ? decideStorage(view)
@@ -253,7 +256,9 @@ export class StorageWorld {
 
   #describe(): string {
     const lines = this.world.machines.map(each => {
-      const reports = each.agent?.record(each.id)?.services.map(({ state, detail }) => `${state}: ${detail}`);
+      const reports = each.agent
+        ?.record(each.id)
+        ?.services.map(report => `${report.state}: ${reportText(report)}`);
       return `${each.name} ${each.id.slice(0, 4)} ${reports ?? 'off'} ${this.hostOf(each).device?.text ?? ''}`;
     });
     return [JSON.stringify(this.volume), ...lines].join('\n');

@@ -1,41 +1,18 @@
-// In-process admin API client for the web server. Returns the same replies that clusterctl receives over the admin socket.
-import { AdminError } from '../../api/admin-client.ts';
-import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
-import { apiMethods } from '../../api/proto.ts';
-import { showLeader } from '../handlers/leader.ts';
-import type { HealthSource } from '../health/checks.ts';
-import type { AdminContext } from '../request/handler.ts';
-import { Refusal } from '../request/refusal.ts';
-import { membersOf, operationsOf, statusOf } from '../request/replies.ts';
+// Answers the page and the metrics inside the agent, with the same replies that a client of the API gets.
 
-export interface LocalAdmin extends HealthSource {
+import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
+import type { Health } from '../../api/health.ts';
+import { apiMethods } from '../../api/proto.ts';
+import { healthOf } from '../handlers/health.ts';
+import type { AdminContext } from '../request/handler.ts';
+import { complete } from '../request/replies.ts';
+
+export interface LocalAdmin {
+  getHealth(): Promise<Health>;
   getWorkload(): Promise<Workload__Output>;
 }
 
-const service = apiMethods;
-
-/** Fills in default values for the fields that a reply omits, as gRPC does for a client. */
-export function complete<Reply, Output>(
-  method: { responseSerialize(reply: Reply): Buffer; responseDeserialize(bytes: Buffer): Output },
-  reply: unknown,
-): Output {
-  return method.responseDeserialize(method.responseSerialize(reply as Reply));
-}
-
-export function localAdmin(admin: AdminContext): LocalAdmin {
-  const { agent } = admin;
-  return {
-    getStatus: async () => complete(service.GetStatus, statusOf(agent)),
-    listMembers: async () => complete(service.ListMembers, membersOf(agent)),
-    listOperations: async () => complete(service.ListOperations, operationsOf(agent)),
-    getLeader: async () => {
-      try {
-        return complete(service.GetLeader, await showLeader(admin, {}));
-      } catch (error) {
-        if (error instanceof Refusal) throw new AdminError('unavailable', error.message, error.reason);
-        throw error;
-      }
-    },
-    getWorkload: async () => complete(service.GetWorkload, await admin.workload()),
-  };
-}
+export const localAdmin = (admin: AdminContext): LocalAdmin => ({
+  getHealth: () => healthOf(admin),
+  getWorkload: async () => complete(apiMethods.GetWorkload, await admin.workload()),
+});

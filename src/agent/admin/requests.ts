@@ -24,6 +24,7 @@ import { applyConfig, getConfig } from '../handlers/config.ts';
 import { getRunResult, getSupportFiles, readLog, runCommand } from '../handlers/console.ts';
 import { leaveCluster, renameMember } from '../handlers/departures.ts';
 import { sendEvents, watch } from '../handlers/events.ts';
+import { healthOf } from '../handlers/health.ts';
 import { compareCopies, useCopy } from '../handlers/home-copies.ts';
 import { checkDisk, homeUsageOf, moveDisk, repairProject } from '../handlers/homes.ts';
 import { invite, tailnetGrants } from '../handlers/invite.ts';
@@ -48,7 +49,6 @@ import { createTailnetKey, keepTailnetClient } from '../handlers/tailnet-keys.ts
 import { planUpgrade, startUpgrade, steerUpgrade } from '../handlers/upgrade.ts';
 import { pastUse } from '../handlers/usage.ts';
 import { addUser, listUsers, removeUser } from '../handlers/users.ts';
-import { healthOf } from '../health/checks.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
 import { authorise, type Caller } from '../request/caller.ts';
@@ -57,7 +57,6 @@ import { Refusal } from '../request/refusal.ts';
 import { membersOf, operationsOf, statusOf } from '../request/replies.ts';
 import { sendAll } from '../send-all.ts';
 import { ConcurrencyLimit } from './concurrency-limit.ts';
-import { localAdmin } from './local-admin.ts';
 
 const forwards = new ConcurrencyLimit(viewerForwardsMax);
 /** Open pages ask for these all the time, and must not crowd out a restore. */
@@ -87,7 +86,7 @@ export const requests: {
   CheckReports: ['viewer', forwards.calls(checkReports)],
   GetVoting: ['viewer', showVoting],
   GetService: ['viewer', showService],
-  GetHealth: ['viewer', admin => healthOf(localAdmin(admin))],
+  GetHealth: ['viewer', healthOf],
   GetConfig: ['viewer', getConfig],
   ListUsers: ['viewer', listUsers],
   ListPackages: ['viewer', listPackages],
@@ -155,8 +154,13 @@ export const requests: {
   GetHomeUsage: ['administrator', admin => homeUsageOf(admin, false)],
   TestNotification: [
     'administrator',
-    async admin => {
-      await askMember(admin, onlineMember(admin, admin.agent.options.id), 'notify.test', null);
+    async (admin, { heartbeat }) => {
+      await askMember(
+        admin,
+        onlineMember(admin, admin.agent.options.id),
+        heartbeat ? 'notify.testHeartbeat' : 'notify.test',
+        null,
+      );
       return {};
     },
   ],

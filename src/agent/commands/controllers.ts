@@ -6,18 +6,18 @@ import type { Logger } from 'pino';
 import { remotePort } from '../../api/limits.ts';
 import { realHost } from '../../host/host.ts';
 import { hasSystemd } from '../../host/systemd.ts';
+import { sentenceOf } from '../../model/problems/catalogue.ts';
 import { ClockCheck } from '../../reconcile/clock-check.ts';
 import type { Controller } from '../../reconcile/controller.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { retryWithBackoff } from '../../reconcile/reconciler.ts';
-import { localAdmin } from '../admin/local-admin.ts';
 import type { Config } from '../config.ts';
 import { openBackup } from '../handlers/backups.ts';
+import { examine } from '../handlers/health.ts';
 import { catchUp } from '../handlers/leader.ts';
 import { saveRecords } from '../handlers/services.ts';
 import { settingsBackup } from '../handlers/state-backup.ts';
-import { examine } from '../health/checks.ts';
 import { httpPortOf } from '../http/listener.ts';
 import { definitions } from '../registry.ts';
 import { StateCopies } from '../replication/state-copies.ts';
@@ -63,7 +63,7 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
     catchUp: async () => (await catchUp(await admin)).refused === undefined,
     detectSoftware: async () => (await admin).agent.detectSoftware(),
     leader: async () => (await admin).agent.leadership.leader,
-    problems: async () => (await examine(localAdmin(await admin))).problems,
+    findings: async () => (await examine(await admin)).findings,
     stateBackup: async () => settingsBackup((await admin).agent),
     changeStorage: async (from, change) =>
       decide(await admin, { kind: 'change-storage', from, change }).then(
@@ -117,7 +117,7 @@ export async function enabledControllers(
       const found = await controller.capabilities?.(realHost());
       if (!found?.some(capability => capability.startsWith(`${name}-`)))
         throw usageError(
-          `${setting} is true, but ${software.notInstalled}. Alternatively, change the setting to auto`,
+          `${setting} is true, but ${sentenceOf(software.notInstalled)}. Alternatively, change the setting to auto`,
         );
       if (!canManage)
         throw usageError(`${setting} is true, but that needs root and systemd: change the setting to auto`);

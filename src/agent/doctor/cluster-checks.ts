@@ -3,11 +3,13 @@
 import { AdminError } from '../../api/admin-client.ts';
 import type { ClusterStatus__Output } from '../../api/gen/clusteros/v1/ClusterStatus.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
+import type { Problem__Output } from '../../api/gen/clusteros/v1/Problem.ts';
+import type { Health } from '../../api/health.ts';
+import { allProblems } from '../../api/health.ts';
 import type { Host } from '../../host/host.ts';
+import { wordsOf } from '../../model/problems/catalogue.ts';
 import type { Definition } from '../../reconcile/definition.ts';
 import { hostOf, portOf } from '../address.ts';
-import type { Examination } from '../health/checks.ts';
-import { isOfRole, type RoleProblem } from '../health/problems.ts';
 import { doctorTimeoutMs } from '../limits.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
 
@@ -76,47 +78,50 @@ export function peersFinding(
     : note('peers', `${reachable}; unreachable: ${names.join(', ')}`, fix);
 }
 
-export function leaderFinding({ status: { waitingFor }, leader, problems }: Examination): Finding {
-  if (waitingFor !== '')
-    return broken(
-      'leader',
-      `this machine is not a member yet: ${waitingFor}`,
-      'run "clusterctl invite approval" on a member to see whether this machine is waiting for approval',
-    );
-  const problem = problems.find(({ check }) => check === 'leader');
-  if (!problem) return ok('leader', `${leader?.name}, term ${leader?.term}`);
-  return broken(
-    'leader',
-    problem.text,
-    'start the missing voters (see "clusterctl cluster voters"); if a majority is permanently lost, run "node-agent recover --from-this-node"',
+/** Says what `clusterctl status` says: the cause, if another problem explains the missing leader. */
+export function leaderFinding({ checks, problems }: Health): Finding {
+  const isOfLeader = ({ check }: Problem__Output) => check === 'leader';
+  const problem = problems.find(
+    each => isOfLeader(each) || each.explains.some(isOfLeader) || each.code === 'quorum-lost',
   );
+  if (!problem) return ok('leader', checks.find(({ name }) => name === 'leader')?.detail ?? '');
+  return problem.severity === 'progress'
+    ? note('leader', problem.text)
+    : broken('leader', problem.text, problem.fix);
 }
 
 /** Checks an integration: first each of its prerequisites, then the service itself. */
 export async function* serviceFindings(
   host: Host,
   { name, software }: Definition,
-  { status, members, problems }: Examination,
+  health: Health,
 ): AsyncGenerator<Finding> {
-  const own = members.find(({ id }) => id === status.id);
-  const problem = problems
-    .filter(isOfRole)
-    .find(({ member, args }) => member === own?.name && args.service === name);
+  const own = health.members.find(({ id }) => id === health.status.id);
+  const problem = allProblems(health).find(
+    each => each.reporter === own?.name && each.service === name && each.severity !== 'notice',
+  );
+  const cause = health.problems.find(each => problem !== undefined && each.explains.includes(problem));
+  const found = problem && {
+    ...problem,
+    fix: problem.fix || (cause?.fix ?? ''),
+    text: cause ? `${problem.text}. The cause: ${cause.text}` : problem.text,
+  };
   const { prerequisites = [] } = software ?? {};
   const reports = (own?.services ?? []).filter(({ service }) => service === name);
   if (!software && reports.length === 0) return;
   for (const stage of prerequisites)
-    yield stageFinding(name, stage, reports, problem?.args.step === stage ? problem : undefined);
+    yield stageFinding(name, stage, reports, found?.step === stage ? found : undefined);
   const finding = stageFinding(
     name,
     name,
     reports,
-    prerequisites.includes(problem?.args.step ?? '') ? undefined : problem,
+    prerequisites.includes(found?.step ?? '') ? undefined : found,
   );
   const isRunning = finding.state === 'ok' || finding.state === 'note';
   const warnings = (isRunning && (await software?.warnings?.(host, doctorTimeoutMs))) || [];
-  const text = [finding.text, ...warnings.map(([each]) => each)].join('; ');
-  const fixes = [finding.fix, ...warnings.map(([, fix]) => fix)].filter(each => each !== '');
+  const words = warnings.map(wordsOf);
+  const text = [finding.text, ...words.map(each => each.text)].join('; ');
+  const fixes = [finding.fix, ...words.map(({ fix }) => fix)].filter(each => each !== '');
   yield warnings.length === 0 ? finding : note(name, text, [...new Set(fixes)].join('; '));
 }
 
@@ -125,16 +130,15 @@ function stageFinding(
   service: string,
   stage: string,
   reports: Member__Output['services'],
-  problem: RoleProblem | undefined,
+  problem: Problem__Output | undefined,
 ): Finding {
   if (reports.length === 0) return skipped(stage, `this node has no role in ${service}`);
   const absent = reports.find(({ state }) => state === 'absent');
   if (absent) return skipped(stage, absent.detail);
   if (problem) {
-    const { role, detail, reason } = problem.args;
-    return problem.code === 'role-failing'
-      ? broken(stage, `${role}: ${detail} (${reason})`, `run "clusterctl service show ${service}"`)
-      : note(stage, `${role}: ${detail}`);
+    const { role, reporter, code, state, fix } = problem;
+    const text = `${role}: ${problem.text.replace(`${reporter}: `, '')}`;
+    return state === 'failing' ? broken(stage, `${text} (${code})`, fix) : note(stage, text, fix);
   }
   if (stage !== service) return ok(stage, `${stage} is running`);
   return ok(stage, reports.map(({ role, state }) => `${role} ${state}`).join(', '));

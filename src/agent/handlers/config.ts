@@ -18,8 +18,10 @@ import type { FilePlan } from '../../model/file-plan.ts';
 import { settingsIn as homeSettingsIn } from '../../model/home.ts';
 import { tagsIn } from '../../model/members.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
+import { reportText } from '../../model/report.ts';
 import type { Refused } from '../../model/schema.ts';
 import type { CommandOf } from '../../model/state/command.ts';
+import { statusIn } from '../../model/statuses.ts';
 import { listed } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { backup as backupSequence } from '../../operations/backup.ts';
@@ -315,7 +317,7 @@ function isRejected(agent: Agent, section: string): boolean {
   return agent
     .records()
     .some(({ services }) =>
-      services.some(({ service, status }) => service === section && status?.rejectedVersion === version),
+      services.some(each => each.service === section && each.rejectedVersion === version),
     );
 }
 
@@ -327,21 +329,22 @@ export function unappliedOn(agent: Agent, section: string, id: string): string |
   if (validator?.onEveryMember ? version === 0 || !agent.isAdmitted(id) : id !== exclusive?.node)
     return undefined;
   const { services = [] } = agent.record(id) ?? {};
-  if (section === 'users' && services.some(({ status }) => (status?.quotaVersion ?? version) < version))
+  const isOld = (used = version) => used < version;
+  if (section === 'users' && services.some(each => isOld(statusIn(each, 'mount').quotaVersion)))
     return 'setting the quotas';
-  if (section === 'users' && services.some(({ status }) => (status?.accountingVersion ?? version) < version))
+  if (section === 'users' && services.some(each => isOld(statusIn(each, 'slurm').accountingVersion)))
     return "updating SLURM's accounting";
-  const behind = services.find(({ status }) => (status?.kubernetesVersion ?? version) < version);
-  if (section === 'users' && behind) return behind.detail || 'updating Kubernetes';
+  const behind = services.find(each => isOld(statusIn(each, 'namespaces').kubernetesVersion));
+  if (section === 'users' && behind) return reportText(behind) || 'updating Kubernetes';
   // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.
   const reports = services.filter(
     each => each.service === section && (!exclusive || each.token === exclusive.token),
   );
   if (reports.some(each => each.settingsVersion === version)) return undefined;
-  const told = reports.filter(each => each.detail !== '');
+  const told = reports.filter(each => reportText(each) !== '');
   const unfinished =
     told.find(each => each.state === 'failing') ?? told.find(each => each.state === 'starting');
-  return (unfinished ?? told[0])?.detail ?? '';
+  return reportText(unfinished ?? told[0]);
 }
 
 /**
@@ -385,13 +388,16 @@ export const getConfig: Handler<'GetConfig'> = async ({ agent }) => {
 
 export const applyConfig: Handler<'ApplyConfig'> = async (
   admin,
-  { document, fileName, webhook, ...options },
+  { document, fileName, webhook, heartbeatUrl, ...options },
 ) => {
   const { config, blame } = readConfig(document, fileName);
   return await changeConfig(admin, () => config, {
     ...options,
     blame,
-    secrets: webhook === '' ? {} : { notify: { webhook } },
+    secrets:
+      webhook || heartbeatUrl
+        ? { notify: { ...(webhook && { webhook }), ...(heartbeatUrl && { heartbeatUrl }) } }
+        : {},
     async onCommitted({ backup }) {
       const runner = runnerIn(admin.agent.view());
       if (!runner || [backup.repository, ''].includes(config.backup.repository)) return undefined;

@@ -4,7 +4,9 @@ import { isEvacuating, isHere } from '../../model/drains.ts';
 import { storageMembers } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
 import { removalDisruption } from '../../model/placement.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { nodeNameFrom } from '../../model/state/command.ts';
+import { isLaptop } from '../../model/tags.ts';
 import { countText } from '../../model/text.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
@@ -24,6 +26,13 @@ function kubernetesEffects(view: ClusterView, node: ViewNode): readonly string[]
   } catch (error) {
     throw error instanceof StepFailure ? rejected(error.reason, error.message) : error;
   }
+}
+
+/** A cluster never has two voters, so one of the last two machines has the only vote. */
+function votersEffects({ nodes }: ClusterView, leaving: ViewNode): readonly string[] {
+  const voters = nodes.filter(({ standing }) => standing === 'voter');
+  const others = nodes.filter(each => each !== leaving && !isLaptop(each));
+  return voters.length >= 3 && others.length < 3 ? [problemText('single-voter')] : [];
 }
 
 export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) => {
@@ -46,6 +55,7 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
       'no other member can take over: start or resume one, remove those that are lost, or add --force',
     );
   const effects = [
+    ...votersEffects(view, node),
     `wait for the running jobs of ${node.name}, and remove it from the cluster`,
     ...kubernetesEffects(view, node),
   ];

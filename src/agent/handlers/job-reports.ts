@@ -1,11 +1,14 @@
 // Handles the requests that list and explain jobs.
 import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
+import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';
 import { service } from '../../integrations/slurm/names.ts';
-import { explain } from '../../integrations/slurm/reports/explain.ts';
+import type { Explanation } from '../../integrations/slurm/reports/explain.ts';
+import { explain, stranded } from '../../integrations/slurm/reports/explain.ts';
 import { isShared } from '../../model/folders.ts';
 import { storageInUse } from '../../model/home.ts';
 import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId } from '../../model/jobs.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
+import { settingsOf } from '../../model/slurm.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
 import { askFirst, askMember } from '../request/ask.ts';
@@ -73,6 +76,19 @@ async function gpuUseOf(admin: AdminContext, { gpus, nodes, rawId }: JobFacts) {
   };
 }
 
+/** SLURM lists a job as running until its machine has been silent for `keepJobsMinutes`. */
+async function explainStranded(
+  { agent, host }: AdminContext,
+  job: JobFacts,
+  keepJobsMinutes: number,
+): Promise<Explanation | undefined> {
+  if (groupOf(job.state) !== 'running') return undefined;
+  for (const node of agent.view().nodes.filter(({ name }) => job.nodes.includes(name)))
+    if (await hasLostJobs(host, node))
+      return stranded(job, node.name, agent.seenMs(node.id), keepJobsMinutes * 60_000);
+  return undefined;
+}
+
 export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
   const { caller, host, agent } = admin;
   if (!jobId.safeParse(id).success)
@@ -82,11 +98,12 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
     );
   const uid = credential === '' ? undefined : await signerOf(host, credential, { outputOf: id });
   const job = await askController(admin, 'slurm.job', { id });
-  if (!job)
-    throw notFound(
-      'unknown-job',
-      `job ${id} not found. Without accounting, SLURM forgets a job five minutes after its end`,
-    );
+  const view = agent.view();
+  const { accounting, keepJobsMinutes } = settingsOf(view.settings.slurm);
+  const forgotten = accounting.enabled
+    ? ''
+    : '. Without accounting, SLURM forgets a job five minutes after its end';
+  if (!job) throw notFound('unknown-job', `job ${id} not found${forgotten}`);
   const mayRead =
     caller.role === 'administrator' ||
     uid === job.uid ||
@@ -109,7 +126,7 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
   ]);
   return {
     ...job,
-    ...explain(job, hasEstimate),
+    ...((await explainStranded(admin, job, keepJobsMinutes)) ?? explain(job, hasEstimate)),
     ...gpuUse,
     elapsedMs,
     startedAtMs: isWaiting ? 0 : job.startedAtMs,

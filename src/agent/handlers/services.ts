@@ -5,6 +5,7 @@ import type { MemberRecord } from '../../membership/member.ts';
 import { isReachable } from '../../membership/member.ts';
 import { serviceRecordsMax } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { reportText } from '../../model/report.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
 import type { Integration, SecretKey } from '../../reconcile/controller.ts';
@@ -18,6 +19,7 @@ import { decide, memberNamed } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { waitLimitMs } from '../request/handler.ts';
 import { notFound, Refusal, rejected, unavailable } from '../request/refusal.ts';
+import { wireReport } from '../request/replies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
 
 /** @throws Refusal if the service is not enabled on this agent */
@@ -63,11 +65,18 @@ export const showService: Handler<'GetService'> = async (admin, { service }) => 
     isReachable(state) ? peers.describeCopy({ id, address }).catch(() => undefined) : undefined;
   const holder = exclusive && agent.record(exclusive.node);
   // Only one service has a replicated state folder.
+  const findings = agent.health.findings();
   const isCopied = copies.service === service;
   const newest = isCopied && holder ? copyOn(holder) : undefined;
   const partOf = async (record: MemberRecord, report: ServiceReport): Promise<ServicePart> => {
     const holds = record.id === exclusive?.node && report.role === exclusive.role;
-    const part = { member: agent.nameOf(record.id), memberState: record.state, report, holds };
+    const own = findings.filter(({ reporter }) => reporter === agent.nameOf(record.id));
+    const part = {
+      member: agent.nameOf(record.id),
+      memberState: record.state,
+      report: wireReport(report, record, own),
+      holds,
+    };
     if (!isCopied || (!holds && report.role !== 'standby')) return part;
     const copy = await (holds ? newest : copyOn(record));
     return { ...part, ...nearness(copy, await newest), copiedAtMs: copy?.atMs ?? 0 };
@@ -131,7 +140,7 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   };
   await agent.until(() => report()?.state === 'ready', waitLimitMs(admin, serviceMovedMs));
   if (report()?.state === 'ready') return showService(admin, { service });
-  const detail = report()?.detail;
+  const detail = reportText(report());
   throw unavailable(
     'not-ready',
     `${agent.nameOf(target)} was assigned the role, but is not ready yet${detail ? ` (${detail})` : ''}: run "clusterctl operations" to see the progress`,

@@ -1,102 +1,185 @@
-// Turns the list of problems into the lines of `clusterctl status`. All data comes from one agent.
-import { type AdminClient, AdminError } from '../../api/admin-client.ts';
+// Turns the findings into the lines of `clusterctl status`. Pure.
 import type { ClusterStatus__Output } from '../../api/gen/clusteros/v1/ClusterStatus.ts';
+import type { Leader__Output } from '../../api/gen/clusteros/v1/Leader.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
-import type { Check, Health } from '../../api/health.ts';
-import { activeReports, leaderFault } from '../../api/health.ts';
-import type { DescribedProblem } from '../../model/problems.ts';
+import type { Operation__Output } from '../../api/gen/clusteros/v1/Operation.ts';
+import type { Problem__Output } from '../../api/gen/clusteros/v1/Problem.ts';
+import { activeReports, type Check, type Health, leaderFault } from '../../api/health.ts';
+import { isUnsettling, operationText, standingFailures } from '../../api/operations.ts';
+import type { Loss } from '../../model/availability.ts';
+import { catalogue, newProblem } from '../../model/problems/catalogue.ts';
+import { severities } from '../../model/problems/entry.ts';
+import { type Finding, isAlarm, type Observed, observed } from '../../model/problems/finding.ts';
+import {
+  adviceOn,
+  checkOf,
+  consequencesOf,
+  findingText,
+  stateOf,
+  textsOf,
+} from '../../model/problems/words.ts';
 import { countText, listed, someOf, spanText } from '../../model/text.ts';
-import { isOccupied, isTravelling, problemsIn } from './problems.ts';
-import { describe, votersText } from './texts.ts';
 
-/** The API methods that the checks use. */
-export type HealthSource = Pick<AdminClient, 'getStatus' | 'listMembers' | 'listOperations' | 'getLeader'>;
-
-/** Asks an agent, and lists the problems. @throws AdminError */
-export async function examine(client: HealthSource) {
-  const [status, { members }, { operations }, leader] = await Promise.all([
-    client.getStatus(),
-    client.listMembers(),
-    client.listOperations(),
-    client.getLeader().catch((error: unknown) => {
-      if (error instanceof AdminError && !['no-agent', 'denied'].includes(error.reason)) return error;
-      throw error;
-    }),
-  ]);
-  const why = leader instanceof AdminError ? leader.detail : leaderFault(leader, status.id);
-  const code = leader instanceof AdminError ? 'no-leader' : 'leader-unconfirmed';
-  const found = problemsIn({
-    status,
-    members,
-    operations,
-    leaderFault: why === undefined ? undefined : { code, why },
-  });
-  const problems: readonly DescribedProblem[] = found.map(each => ({ ...each, ...describe(each) }));
-  return { status, members, operations, problems, leader: leader instanceof AdminError ? undefined : leader };
+/** One agent's answers. */
+export interface Answers {
+  readonly status: ClusterStatus__Output;
+  readonly members: readonly Member__Output[];
+  readonly operations: readonly Operation__Output[];
+  /** `unconfirmed`: this agent was the leader, and no majority answers it. */
+  readonly leader: Leader__Output | 'none' | 'unconfirmed';
 }
 
-export type Examination = Awaited<ReturnType<typeof examine>>;
+export interface Examination extends Answers {
+  readonly findings: readonly Finding[];
+  readonly losses: readonly Loss[];
+}
 
-/** Runs the checks. @throws AdminError */
-export async function healthOf(client: HealthSource): Promise<Health> {
-  const { status, members, operations, problems, leader } = await examine(client);
-  /** Each check in its order, with what it says while it has no problem. One without a text is then left out. */
-  const passing: readonly Passing[] = [
-    ['leader', leader && `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`],
-    ['members', membersText(members)],
-    ['voters', votersText(status)],
+/** The problems that show only in these answers. */
+export function problemsInAnswers({ status, operations, leader }: Answers): readonly Observed[] {
+  const isUnconfirmed =
+    typeof leader === 'object' ? leaderFault(leader, status.id) !== undefined : leader === 'unconfirmed';
+  const about = (code: 'operation-failed' | 'operation-running') => (each: Operation__Output) => {
+    const problem = newProblem(code, { progress: operationText(each) });
+    const { id, member, service, role } = each;
+    return observed(
+      { code, args: { ...problem.args, id } },
+      { member, ...(code === 'operation-failed' && { service, role }) },
+    );
+  };
+  const failed = status.operationsFailed > 0 ? standingFailures(operations, ({ member }) => member) : [];
+  const running = operations.filter(
+    each => status.operationsRunning > 0 && isUnsettling(each) && each.kind !== 'upgrade',
+  );
+  return [
+    ...(isUnconfirmed ? [observed(newProblem('leader-unconfirmed', { member: status.name }))] : []),
+    ...failed.map(about('operation-failed')),
+    ...running.map(about('operation-running')),
+    ...(status.decisionsDue > 0 && typeof leader === 'object'
+      ? [observed(newProblem('decisions-due', { count: status.decisionsDue }))]
+      : []),
+  ];
+}
+
+/** A check, and what it says while it has no problem. Without a text, it is then left out. */
+type Passing = readonly [check: string, detail: string | undefined];
+
+export function healthFrom(examination: Examination): Health {
+  const { status, members, operations, leader, findings, losses } = examination;
+  const { voters, votersAnswering, quorum } = status;
+  const alive = members.filter(each => each.admitted && each.state === 'alive').length;
+  const passing = new Map<string, string | undefined>([
+    [
+      'leader',
+      typeof leader === 'object'
+        ? `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`
+        : undefined,
+    ],
+    ['members', alive === 0 ? undefined : `${alive} alive`],
+    ['voters', voters === 0 ? undefined : `${votersAnswering} of ${voters} reachable, ${quorum} needed`],
+    [
+      'failover',
+      findings.some(({ code }) => code === 'quorum-lost' || code === 'leader-rebooting')
+        ? undefined
+        : lossesText(losses),
+    ],
     ['disks', undefined],
     ['cluster', undefined],
     ['operations', 'none running'],
     ['upgrade', upgradeText(status)],
     ['updates', updatesText(members)],
-    ['support', undefined],
-    ['sources', undefined],
-    ...siteTexts(members),
-    ['reports', undefined],
+    ['distance', distanceText(members)],
     ...serviceTexts(members),
-  ];
-  const checks = [...new Map(passing)].flatMap(([name, detail]): readonly Check[] => {
-    const [worst, ...others] = problems.filter(({ check }) => check === name);
-    if (worst) return [failedCheck(worst, others)];
-    return detail === undefined ? [] : [{ name, ok: true, state: 'ok', detail, fix: '' }];
-  });
-  const healthy = problems.length === 0;
-  const settles = checks.every(({ state }) => ['ok', 'running', 'starting'].includes(state));
-  const verdict = healthy ? 'healthy' : settles ? 'settling' : 'degraded';
-  const onWire = problems.map(each => ({
-    ...each,
-    args: Object.fromEntries(Object.entries(each.args).map(([name, value]) => [name, String(value)])),
-  }));
-  return { status, members, operations, checks, healthy, verdict, problems: onWire };
-}
-
-type Passing = readonly [check: string, detail: string | undefined];
-
-const isAbsence = (problem: DescribedProblem) => 'seenMs' in problem.args;
-
-/** Shows the problems that are as bad as the worst one. A cause that several members share appears only once. */
-function failedCheck(worst: DescribedProblem, others: readonly DescribedProblem[]): Check {
-  const shown = [worst, ...others.filter(each => each.code === worst.code || isAbsence(each))];
-  const groups = Map.groupBy(shown, each => (isAbsence(each) ? each : describe(each, ['']).text));
-  const texts = [...groups.values()].map(
-    same =>
-      describe(
-        same[0] ?? worst,
-        same.map(({ member }) => member),
-      ).text,
-  );
-  return { name: worst.check, ok: false, state: worst.state, detail: summaryOf(texts), fix: worst.fix };
-}
-
-function membersText(members: readonly Member__Output[]): string {
-  const admitted = members.filter(each => each.admitted);
-  const present = admitted.filter(each => !isTravelling(each));
-  return summaryOf([
-    `${present.length} alive`,
-    ...admitted.filter(isTravelling).map(({ name }) => `${name} is away`),
-    ...present.filter(isOccupied).map(({ name, drain }) => `${name} takes no jobs: ${drain}`),
   ]);
+  const byCheck = Map.groupBy(findings, checkOf);
+  const names = new Set([...passing.keys(), ...byCheck.keys()]);
+  const checks = [...names].flatMap(
+    name => checkFrom(name, passing.get(name), byCheck.get(name) ?? []) ?? [],
+  );
+  const causes = worstFirst(findings.filter(({ cause }) => !cause));
+  const healthy = causes.every(({ severity }) => severity === 'notice');
+  const unhealthy = causes.some(isAlarm) ? 'degraded' : 'settling';
+  return {
+    status,
+    members: [...members],
+    operations: [...operations],
+    checks,
+    healthy,
+    verdict: healthy ? 'healthy' : unhealthy,
+    problems: causes.map(each => wireProblem(each, findings)),
+    losses: losses.map(({ member, stops }) => ({ member, stops: [...stops] })),
+  };
+}
+
+const worstFirst = (findings: readonly Finding[]) =>
+  findings.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+
+function wireProblem(finding: Finding, all: readonly Finding[]): Problem__Output {
+  const { code, member, reporter, service, role, step, args, severity } = finding;
+  return {
+    code,
+    member,
+    reporter,
+    service,
+    role,
+    step,
+    severity,
+    args: Object.fromEntries(Object.entries(args).map(([name, value]) => [name, String(value)])),
+    check: checkOf(finding),
+    state: stateOf(finding),
+    text: findingText(finding),
+    fix: adviceOn(finding),
+    consequences: [...textsOf(consequencesOf(finding, all))],
+    explains: all.filter(({ cause }) => cause === finding).map(each => wireProblem(each, [])),
+  };
+}
+
+/** A line shows only the findings of the first of these kinds that it has. */
+const kinds: readonly ((finding: Finding) => boolean)[] = [
+  each => isAlarm(each) && !each.cause,
+  each => isAlarm(each) && each.reporter !== each.member,
+  isAlarm,
+  // What is going on says more than what is missing meanwhile.
+  each => !each.cause && catalogue[each.code].severity === 'progress',
+  each => each.code === 'role-starting',
+  each => each.severity === 'progress',
+];
+
+function checkFrom(
+  name: string,
+  passing: string | undefined,
+  findings: readonly Finding[],
+): Check | undefined {
+  const shown =
+    kinds.map(isOfKind => worstFirst(findings.filter(isOfKind))).find(some => some.length > 0) ?? [];
+  const [worst] = shown;
+  if (worst)
+    return {
+      name,
+      ok: false,
+      state: stateOf(worst),
+      detail: summaryOf(textsOf(shown)),
+      fix: adviceOn(worst),
+    };
+  const texts = [...(passing === undefined ? [] : [passing]), ...textsOf(findings)];
+  return texts.length === 0 ? undefined : { name, ok: true, state: 'ok', detail: summaryOf(texts), fix: '' };
+}
+
+/** Being few is no fault, so this never makes the cluster unhealthy. */
+function lossesText(losses: readonly Loss[]): string | undefined {
+  const sorted = losses.toSorted((a, b) => (a.member < b.member ? -1 : 1));
+  const namesOf = (some: readonly Loss[]) => some.map(({ member }) => member);
+  const spare = sorted.filter(({ stops }) => stops.length === 0);
+  const needed = sorted.filter(({ stops }) => stops.length > 0);
+  if (needed.length === 0) return spare.length === 0 ? undefined : 'the cluster can lose any one machine';
+  const texts = [
+    ...Map.groupBy(needed, ({ stops }) => stops.join(', ').replace(/, ([^,]*)$/, ' and $1')),
+  ].map(([stops, same]) => `losing ${namesOf(same).join(' or ')} would stop ${stops}`);
+  return [
+    ...(spare.length === 0
+      ? []
+      : [`the cluster can lose ${listed(namesOf(spare)).replace(/ and (?!\d+ more)/, ' or ')}`]),
+    ...texts,
+  ].join('; ');
 }
 
 const upgradeText = ({ upgrade }: ClusterStatus__Output) =>
@@ -120,24 +203,11 @@ function updatesText(members: readonly Member__Output[]): string | undefined {
 }
 
 /** Distance is no fault, so it does not make the cluster unhealthy. */
-function siteTexts(members: readonly Member__Output[]): readonly Passing[] {
-  const namesOf = (some: readonly Member__Output[]) => listed(some.map(({ name }) => name));
-  const sites = [
-    ...Map.groupBy(
-      members.filter(({ site }) => site > 0),
-      ({ site }) => site,
-    ),
-  ].sort(([a], [b]) => a - b);
-  const textOf = ({ services }: Member__Output) =>
-    services.find(({ service, state }) => service === 'sites' && state === 'ready')?.detail ?? '';
-  const slow = [...Map.groupBy(members.filter(textOf), textOf)].map(
-    ([text, same]) => `${namesOf(same)}: ${text}`,
-  );
-  const places = sites.map(([site, same]) => `site${site} has ${namesOf(same)}`);
-  return [
-    ['distance', sites.length > 1 ? summaryOf(places) : undefined],
-    ['home-speed', slow.length > 0 ? summaryOf(slow) : undefined],
-  ];
+function distanceText(members: readonly Member__Output[]): string | undefined {
+  const placed = members.filter(({ site }) => site > 0);
+  const sites = [...Map.groupBy(placed, ({ site }) => site)].sort(([a], [b]) => a - b);
+  const places = sites.map(([site, same]) => `site${site} has ${listed(same.map(({ name }) => name))}`);
+  return sites.length > 1 ? summaryOf(places) : undefined;
 }
 
 const storesHomes = ({ services }: Member__Output) =>

@@ -5,13 +5,25 @@ import type { NodeUse__Output } from '../../api/gen/clusteros/v1/NodeUse.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import type { Agent } from '../agent.ts';
 import { exclusiveOf } from '../handlers/services.ts';
-import { healthOf } from '../health/checks.ts';
 import type { Metric } from './metrics.ts';
 
 export async function clusterMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly Metric[]> {
-  const { healthy, members } = await healthOf(admin);
+  const { healthy, members, problems, losses } = await admin.getHealth();
+  const leads = agent.leadership.role === 'leader';
+  const counts = [
+    ...Map.groupBy(problems, ({ code, member, severity }) => `${code} ${member} ${severity}`).values(),
+  ].flatMap(same =>
+    same
+      .slice(0, 1)
+      .map(({ code, member, severity }) => [{ code, node: member, severity }, same.length] as const),
+  );
+  const spare = leads
+    ? losses.map(({ member, stops }) => [{ node: member }, Number(stops.length === 0)] as const)
+    : [];
   return [
     ['healthy', '1 if all cluster health checks pass, 0 otherwise.', Number(healthy)],
+    ['problems', 'Number of problems that no other problem explains, as this agent sees them.', counts],
+    ['node_expendable', '1 if all services would go on without the node, 0 otherwise.', spare],
     ...leaderMetrics(agent, members),
     ...(await serviceMetrics(agent, admin)),
   ];

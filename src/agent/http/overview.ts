@@ -5,7 +5,6 @@ import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
 import { type Overview, overviewOf } from '../../api/overview.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import { reused } from '../handlers/workload.ts';
-import { healthOf } from '../health/checks.ts';
 import { overviewIntervalMs } from '../limits.ts';
 
 export class OverviewFeed {
@@ -55,7 +54,7 @@ export class OverviewFeed {
     // Handle the rejection so that it does not crash the agent. If the request fails, the page keeps the previous job list.
     asked.catch(() => {});
     // Use the previous job list instead of waiting. Otherwise, an unresponsive member would delay the updates that report its failure.
-    const [health, workload] = await Promise.all([healthOf(this.#admin), this.#workload ?? asked]);
+    const [health, workload] = await Promise.all([this.#admin.getHealth(), this.#workload ?? asked]);
     // The page asks for the jobs that it shows.
     return { ...overviewOf(health, this.#workload ?? workload, Date.now()), jobs: [] };
   }

@@ -1,6 +1,7 @@
 // Reads the cluster key: 32 random bytes, base64-encoded and shared by all nodes. On a new machine, the key file can contain a ticket
 // instead. Tickets are single-use and short-lived.
 import { readFile, stat } from 'node:fs/promises';
+import { newProblem, wordsOf } from '../../model/problems/catalogue.ts';
 import { exitCode, StartError } from '../start-error.ts';
 
 export const clusterKeyBytes = 32;
@@ -28,7 +29,7 @@ export async function readClusterKey(path: string): Promise<KeyFile> {
     const problems: Readonly<Record<string, readonly [string, string]>> = {
       ENOENT: [
         'is missing',
-        `copy it from a member of the cluster, or create one with "clusterctl key create --out ${path}"`,
+        `${wordsOf(newProblem('no-cluster')).fix}. If this machine has joined before, copy the key from a member`,
       ],
       EACCES: ['cannot be read', 'start the agent as root or as the owner of the file'],
     };

@@ -2,9 +2,10 @@
 
 import { backoffMs } from '../../host/backoff.ts';
 import { conflictText, enforcedBlockerOf } from '../../model/claims.ts';
+import { oneLine } from '../../model/one-line.ts';
 import type { OperationKind, OperationOf, OperationStep } from '../../model/operations.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { OperationContext, OperationStepOf, Sequence } from '../../operations/operation.ts';
 import { dayMs, StepFailure } from '../../operations/operation.ts';
 import { callRoll } from '../../operations/roll-call.ts';

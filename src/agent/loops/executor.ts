@@ -5,8 +5,10 @@ import { backoffMs } from '../../host/backoff.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import type { k3sIntegration } from '../../integrations/k3s/k3s.ts';
 import type { slurmIntegration } from '../../integrations/slurm/slurm.ts';
+import { problemBytesMax, reportListMax } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { failedWith } from '../../model/report.ts';
+import { messageOf, unexpected } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import { reconcileIntervalMs, reconcileSoonMs } from '../limits.ts';
@@ -143,12 +145,11 @@ export class Executor {
     const { token = 0 } =
       assignments.find(each => each.service === service && each.role === role && each.node === self.id) ?? {};
     const known = this.#reports.length > 0 ? this.#reports : [{ service, role, token, step: '' }];
-    const detail = oneLine(messageOf(error));
-    return known.map(each => ({ ...each, state: 'failing', reason: 'unexpected', detail }));
+    return known.map(each => ({ ...each, ...failedWith(unexpected(messageOf(error))) }));
   }
 
   #publish(next: readonly ServiceReport[]): void {
-    const sorted = next.toSorted((a, b) => (a.role < b.role ? -1 : 1));
+    const sorted = next.map(withinLimits).toSorted((a, b) => (a.role < b.role ? -1 : 1));
     if (JSON.stringify(sorted) === JSON.stringify(this.#reports) || this.#isClosed) return;
     this.#reports = sorted;
     this.#calmMs = 0;
@@ -173,4 +174,13 @@ export class Executor {
     const { environment, onFatal } = this.#context;
     this.#cancelTimer = environment.setTimer(delayMs, () => void this.#queue.run(wake).catch(onFatal));
   }
+}
+
+/** Leaves out the last problems of a report that has very many. They show once the first ones are solved. */
+function withinLimits(report: ServiceReport): ServiceReport {
+  const { problems = [] } = report;
+  const fits = (at: number) =>
+    at === 0 || JSON.stringify(problems.slice(0, at + 1)).length <= problemBytesMax;
+  const kept = problems.slice(0, reportListMax).filter((_, at) => fits(at));
+  return kept.length === problems.length ? report : { ...report, problems: kept };
 }

@@ -6,17 +6,54 @@ import type { Member } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MemberList } from '../../api/gen/clusteros/v1/MemberList.ts';
 import type { Operation as WireOperation } from '../../api/gen/clusteros/v1/Operation.ts';
 import type { OperationList } from '../../api/gen/clusteros/v1/OperationList.ts';
+import type { ServiceReport as WireReport } from '../../api/gen/clusteros/v1/ServiceReport.ts';
 import { isUnsettling, standingFailures } from '../../api/operations.ts';
 import { quorumOf } from '../../election/quorum.ts';
-import { isReachable, type MemberRecord } from '../../membership/member.ts';
+import { isEnded, isReachable, type MemberRecord } from '../../membership/member.ts';
 import { disruptions, workLeft } from '../../model/availability.ts';
 import { reasonsOf } from '../../model/drains.ts';
 import type { Operation } from '../../model/operations.ts';
+import type { Finding } from '../../model/problems/finding.ts';
+import { isAlarm } from '../../model/problems/finding.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import { faultOf, reportText } from '../../model/report.ts';
 import { sitesOf } from '../../model/sites.ts';
+import { statusIn } from '../../model/statuses.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { upgradeStatus } from '../../operations/upgrade/status.ts';
 import type { Agent } from '../agent.ts';
 import { roleOf, tagsOf } from '../runtime/cluster-view.ts';
+
+/** Fills in the defaults of a reply, as the way through gRPC would. */
+export function complete<Reply, Output>(
+  method: { responseSerialize(reply: Reply): Buffer; responseDeserialize(bytes: Buffer): Output },
+  reply: unknown,
+): Output {
+  return method.responseDeserialize(method.responseSerialize(reply as Reply));
+}
+
+/** A report as people see it. @param findings those that the report's member has reported */
+export function wireReport(
+  report: ServiceReport,
+  { state: memberState }: MemberRecord,
+  findings: readonly Finding[],
+): WireReport {
+  const { service, role, token, step, keyId = '' } = report;
+  const own = findings.filter(each => each.service === service && each.role === role);
+  const isPassing = report.state === 'failing' && own.length > 0 && !own.some(isAlarm);
+  const isStale = isEnded(memberState) && report.state !== 'absent' && report.state !== 'released';
+  const state = isPassing ? 'starting' : report.state;
+  return {
+    service,
+    role,
+    token,
+    step,
+    keyId,
+    state: isStale ? 'stale' : state,
+    reason: faultOf(report) ?? '',
+    detail: reportText(report),
+  };
+}
 
 export function votersOf(agent: Agent): { voters: number; votersAnswering: number; quorum: number } {
   const { voters } = agent.configuration;
@@ -66,11 +103,12 @@ export function memberOf(
   record: MemberRecord,
   view = agent.view(),
   sites = sitesOf(view),
+  findings = agent.health.findings(),
 ): Member {
   const { id } = record;
-  const { rttMs, loss, heardAgoMs } = agent.contact(id);
-  const own = id === agent.options.id;
-  const updates = record.services.find(({ status }) => status?.updates)?.status?.updates;
+  const { rttMs, loss } = agent.contact(id);
+  const updates = record.services.map(each => statusIn(each, 'upgrade').updates).find(Boolean);
+  const own = findings.filter(({ reporter }) => reporter === agent.nameOf(id));
   return {
     id,
     state: record.state,
@@ -78,7 +116,7 @@ export function memberOf(
     epoch: record.epoch,
     incarnation: record.incarnation,
     version: record.version,
-    services: [...record.services],
+    services: record.services.map(report => wireReport(report, record, own)),
     observedGeneration: record.observedGeneration ?? -1,
     bootId: record.boot,
     tags: tagsOf(agent.state, record),
@@ -89,8 +127,7 @@ export function memberOf(
     role: roleOf(id, agent.leadership.leader, agent.configuration),
     rttMs: rttMs ?? 0,
     loss: rttMs === undefined ? 0 : loss,
-    // If this agent has never heard from the member, report the time since the agent started.
-    seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
+    seenMs: agent.seenMs(id),
     ...updates,
     supportEnds: [...(updates?.supportEnds ?? [])],
     newerSources: [...(updates?.newerSources ?? [])],
@@ -117,9 +154,10 @@ export function membersOf(agent: Agent): MemberList {
   const { leader, term } = agent.leadership;
   const view = agent.view();
   const sites = sitesOf(view);
+  const findings = agent.health.findings();
   const members = agent
     .records()
-    .map(record => memberOf(agent, record, view, sites))
+    .map(record => memberOf(agent, record, view, sites, findings))
     .sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1));
   return { members, leader: leader === '' ? '' : agent.nameOf(leader), term, ...votersOf(agent) };
 }
@@ -145,7 +183,7 @@ function wireOperation(agent: Agent, operation: Operation): WireOperation {
     steps: steps.map(({ name, state, detail, note = '', answered = [] }) => ({
       name,
       state,
-      detail: report?.step === name && state === 'running' ? report.detail : detail || note,
+      detail: report?.step === name && state === 'running' ? reportText(report) : detail || note,
       answered: answered.map(id => agent.nameOf(id)),
     })),
   };

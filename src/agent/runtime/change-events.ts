@@ -6,6 +6,7 @@ import { accusersOf } from '../../membership/member.ts';
 import { mainServices } from '../../model/main-services.ts';
 import type { Operation } from '../../model/operations.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { faultOf, reportText } from '../../model/report.ts';
 import type { ClusterState, SavedRecord } from '../../model/state/cluster-state.ts';
 import { nameOf, secretIdOf } from './cluster-view.ts';
 import { type EventLog, isEventName } from './event-log.ts';
@@ -39,19 +40,22 @@ export function reportMember(
     );
     const isRoutine = !mainServices.includes(report.service) && !hasProblem(report) && !hasProblem(former);
     if (isRoutine) continue;
-    if (former?.state !== report.state || former.token !== report.token || former.reason !== report.reason)
+    if (
+      former?.state !== report.state ||
+      former.token !== report.token ||
+      faultOf(former) !== faultOf(report)
+    )
       reportService(log, member, report);
   }
 }
 
 const hasProblem = (report: ServiceReport | undefined) =>
-  report?.state === 'failing' || Boolean(report?.reason);
+  report?.state === 'failing' || faultOf(report) !== undefined;
 
-function reportService(
-  log: EventLog,
-  member: string,
-  { service, role, token, state, reason, detail }: ServiceReport,
-): void {
+function reportService(log: EventLog, member: string, report: ServiceReport): void {
+  const { service, role, token, state } = report;
+  const reason = faultOf(report) ?? '';
+  const detail = reportText(report);
   const details = { member, fields: { service, role, token, reason } };
   const what = `${service === role ? service : `${service} ${role}`} on ${member}`;
   if (state === 'ready' && reason === '') log.report('service.ready', `${what} is ready`, details);

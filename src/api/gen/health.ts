@@ -37,6 +37,7 @@ import type { Link as _clusteros_v1_Link, Link__Output as _clusteros_v1_Link__Ou
 import type { LinkPair as _clusteros_v1_LinkPair, LinkPair__Output as _clusteros_v1_LinkPair__Output } from './clusteros/v1/LinkPair.ts';
 import type { ListMembersRequest as _clusteros_v1_ListMembersRequest, ListMembersRequest__Output as _clusteros_v1_ListMembersRequest__Output } from './clusteros/v1/ListMembersRequest.ts';
 import type { ListOperationsRequest as _clusteros_v1_ListOperationsRequest, ListOperationsRequest__Output as _clusteros_v1_ListOperationsRequest__Output } from './clusteros/v1/ListOperationsRequest.ts';
+import type { Loss as _clusteros_v1_Loss, Loss__Output as _clusteros_v1_Loss__Output } from './clusteros/v1/Loss.ts';
 import type { Member as _clusteros_v1_Member, Member__Output as _clusteros_v1_Member__Output } from './clusteros/v1/Member.ts';
 import type { MemberList as _clusteros_v1_MemberList, MemberList__Output as _clusteros_v1_MemberList__Output } from './clusteros/v1/MemberList.ts';
 import type { MemberName as _clusteros_v1_MemberName, MemberName__Output as _clusteros_v1_MemberName__Output } from './clusteros/v1/MemberName.ts';
@@ -125,6 +126,7 @@ export interface ProtoGrpcType {
       LinkState: EnumTypeDefinition
       ListMembersRequest: MessageTypeDefinition<_clusteros_v1_ListMembersRequest, _clusteros_v1_ListMembersRequest__Output>
       ListOperationsRequest: MessageTypeDefinition<_clusteros_v1_ListOperationsRequest, _clusteros_v1_ListOperationsRequest__Output>
+      Loss: MessageTypeDefinition<_clusteros_v1_Loss, _clusteros_v1_Loss__Output>
       Member: MessageTypeDefinition<_clusteros_v1_Member, _clusteros_v1_Member__Output>
       MemberList: MessageTypeDefinition<_clusteros_v1_MemberList, _clusteros_v1_MemberList__Output>
       MemberName: MessageTypeDefinition<_clusteros_v1_MemberName, _clusteros_v1_MemberName__Output>
@@ -151,6 +153,7 @@ export interface ProtoGrpcType {
       ResumeMemberRequest: MessageTypeDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_ResumeMemberRequest__Output>
       RotateKeys: EnumTypeDefinition
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
+      Severity: EnumTypeDefinition
       StartUpgradeRequest: MessageTypeDefinition<_clusteros_v1_StartUpgradeRequest, _clusteros_v1_StartUpgradeRequest__Output>
       SteerUpgradeRequest: MessageTypeDefinition<_clusteros_v1_SteerUpgradeRequest, _clusteros_v1_SteerUpgradeRequest__Output>
       StepState: EnumTypeDefinition

@@ -59,6 +59,13 @@ async function withheldGpus({ client }: Session): Promise<readonly Result[]> {
   );
 }
 
+function summaryOf(results: readonly Result[]): string {
+  const count = (wanted: Result['result']) => results.filter(({ result }) => result === wanted).length;
+  const untested =
+    count('untested') === 0 ? '' : `, ${count('untested')} untested: nothing shows that these work`;
+  return `Tests: ${count('passed')} passed, ${count('FAILED')} failed${untested}`;
+}
+
 async function test(session: Session): Promise<number> {
   const { Trials } = await import('../trials/trials.ts');
   const trials = new Trials(session);
@@ -74,17 +81,19 @@ async function test(session: Session): Promise<number> {
     (a, b) => a.test.localeCompare(b.test) || a.on.localeCompare(b.on),
   );
   // The texts of problems can name people and servers, so the report has only their codes.
-  const problems = health.problems.map(({ member, code, args }) =>
-    [member, code, ...(args.service ? [args.service, args.reason] : [])].filter(Boolean).join(' '),
+  const problems = health.problems.map(({ member, service, code }) =>
+    [member, service, code].filter(Boolean).join(' '),
   );
   const machines = members.map(machineOf);
   const status = `Status: ${[health.verdict, ...problems].join('; ')}`;
-  const text = `${tableOf(machines)}\n${tableOf(results)}\n${status}\n`;
+  const text = `${tableOf(machines)}\n${tableOf(results)}\n${summaryOf(results)}\n${status}\n`;
   await print(session, { machines, results, verdict: health.verdict, problems }, text);
   note(
     session.shell,
     'ClusterOS was developed without real GPUs, Ubuntu or Tailscale. Please send us this report, also if everything passed. It has no secrets.',
   );
   const hasRun = results.some(({ test, result }) => test === 'job' && result === 'passed');
-  return hasRun && results.every(({ result }) => result !== 'FAILED') ? exitCode.done : exitCode.unhealthy;
+  return hasRun && results.every(({ result }) => result === 'passed' || result === 'off')
+    ? exitCode.done
+    : exitCode.unhealthy;
 }

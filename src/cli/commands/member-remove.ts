@@ -1,4 +1,6 @@
 // `clusterctl member remove`: starts the permanent removal of a member, and follows it.
+
+import { problemText } from '../../model/problems/catalogue.ts';
 import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
@@ -46,13 +48,15 @@ async function remove(
   wanted: string,
 ): Promise<void> {
   const { client, shell } = session;
-  const { members } = await client.listMembers();
+  const { members, voters } = await client.listMembers();
   const { name, state, role, id, services } = memberNamed(members, wanted);
   // Replace the keys by default if the machine is offline, because it may have been stolen.
   const isOff = ['dead', 'left'].includes(state);
   const rotates = rotate ?? isOff;
+  const others = members.filter(each => each.admitted && each.id !== id && each.tags.kind !== 'laptop');
   const what = [
     `This will permanently remove ${name} (ID: ${id}, state: ${state}).`,
+    voters >= 3 && others.length < 3 && `It will ${problemText('single-voter')}.`,
     ['voter', 'leader'].includes(role) &&
       'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&

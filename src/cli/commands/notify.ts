@@ -19,30 +19,61 @@ export function addNotify(program: Verb): void {
     .argument('[FILE]', 'file with the address (default: ask, or read standard input)')
     .option('--format <FORMAT>', 'slack, discord, ntfy or json (default: chosen by the address)')
     .run(async (session, { format, dryRun }, file: string | undefined) => {
-      if (file?.includes('://'))
-        throw usageError(
-          'the address is a secret, and every user can see the arguments of a command',
-          'run "clusterctl cluster notify set", and paste it',
-        );
-      const typed = file === undefined ? await session.shell.ask?.('Address of the webhook: ') : undefined;
-      const webhook = (typed ?? (await readInput(file ?? '-')).toString()).trim();
-      if (webhook === '') throw usageError('the address is empty');
+      const webhook = await readAddress(session, 'set', file);
       const code = await changeConfig(
         session,
         { dryRun, showsResults: true },
-        () => ({ notify: { format } }),
-        webhook,
+        ({ notify }) => ({ notify: { ...notify, format } }),
+        { webhook },
       );
       return dryRun ? code : await sendTest(session);
     });
+  changing(
+    'heartbeat',
+    'Store an address that the leader pings every 30 s, so that its service notices when all machines are off.',
+  )
+    .argument(
+      '[FILE]',
+      'file with the address, as from healthchecks.io or Uptime Kuma (default: ask, or read standard input)',
+    )
+    .option('--off', 'send no more pings, and forget the address', false)
+    .run(async (session, { off, dryRun }, file: string | undefined) => {
+      const secrets = off ? {} : { heartbeatUrl: await readAddress(session, 'heartbeat', file) };
+      const flags = { dryRun, yes: true, showsResults: !off };
+      const code = await changeConfig(
+        session,
+        flags,
+        ({ notify }) => ({ notify: { ...notify, heartbeat: !off } }),
+        secrets,
+      );
+      if (off || dryRun) return code;
+      await session.client.testNotification({ heartbeat: true });
+      note(session.shell, 'The service accepted a ping.');
+      return exitCode.done;
+    });
   noun.verb('test', 'Send a test message.', ['table'], moveTimeoutMsDefault).run(sendTest);
   changing('off', 'Send no more notifications, and forget the address.').run((session, { dryRun }) =>
-    changeConfig(session, { dryRun, yes: true }, () => ({ notify: { format: 'off' } })),
+    changeConfig(session, { dryRun, yes: true }, ({ notify }) => ({ notify: { ...notify, format: 'off' } })),
   );
 }
 
 async function sendTest({ client, shell }: Session): Promise<number> {
-  await client.testNotification();
+  await client.testNotification({});
   note(shell, 'The webhook accepted a test message.');
   return exitCode.done;
+}
+
+async function readAddress({ shell }: Session, verb: string, file: string | undefined): Promise<string> {
+  if (file?.includes('://'))
+    throw usageError(
+      'the address is a secret, and every user can see the arguments of a command',
+      `run "clusterctl cluster notify ${verb}", and paste it`,
+    );
+  const typed =
+    file === undefined
+      ? await shell.ask?.(`Address of the ${verb === 'set' ? 'webhook' : verb}: `)
+      : undefined;
+  const address = (typed ?? (await readInput(file ?? '-')).toString()).trim();
+  if (address === '') throw usageError('the address is empty');
+  return address;
 }

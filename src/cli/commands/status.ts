@@ -26,9 +26,9 @@ export function addStatus(program: Verb): void {
 
 async function printChecks(session: Session, health: Health): Promise<void> {
   const { shell, header } = session;
-  const { status, healthy, members, checks, problems } = health;
+  const { status, healthy, verdict, members, checks, problems, losses } = health;
   const table = tableText(columnsOf(health), { header })(checks);
-  await print(session, { ...status, healthy, checks, problems }, table);
+  await print(session, { ...status, healthy, verdict, checks, problems, losses }, table);
   if (!isTable(session)) return;
   const { name, address, version, uptimeMs } = status;
   for (const { name, fix } of checks) if (fix !== '') note(shell, `The "${name}" check did not pass. ${fix}`);

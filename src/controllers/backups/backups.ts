@@ -18,13 +18,15 @@ import {
   standingFailure,
 } from '../../model/backup.ts';
 import { isHere } from '../../model/drains.ts';
-import { oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
+import { withProblems } from '../../model/report.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import { restoreRequests } from './restores.ts';
-import { notShared, Runner, type RunnerParts } from './runner.ts';
+import { Runner, type RunnerParts } from './runner.ts';
 import { isDue, summaryOf } from './schedule.ts';
 import { targetProblem } from './target.ts';
 
@@ -52,20 +54,21 @@ function nightlyGroup(parts: Parts): RoleGroup {
         isDue(settings, times, view.wallMs);
       const hasWrongClock = isWanted && (await parts.trustedMs(host)) === undefined;
       if (isWanted && !hasWrongClock && starts.tryNow(view.nowMs)) await parts.startBackup();
-      const { reason, detail } = summaryOf(view);
-      const texts = [
-        detail,
-        isRunning(view, 'backup') && 'a backup is running',
-        hasWrongClock &&
-          `the next backup waits, because the clock of ${view.self.name} has jumped or differs from the others`,
-        !runner && `${settings.member || 'every storage member'} is offline`,
-      ];
+      const { problems, detail } = summaryOf(view);
+      const offline = settings.member
+        ? newProblem('backup-offline', { member: settings.member })
+        : newProblem('backup-nowhere');
+      const report = {
+        ...readyReport(service, 'nightly'),
+        detail: oneLine(isRunning(view, 'backup') ? `${detail}; a backup is running` : detail),
+      };
       return [
-        {
-          ...readyReport(service, 'nightly'),
-          reason: runner ? reason : 'backup-failed',
-          detail: oneLine(texts.filter(Boolean).join('; ')),
-        },
+        withProblems(
+          report,
+          runner ? undefined : offline,
+          ...problems,
+          hasWrongClock ? newProblem('backup-clock', { member: view.self.name }) : undefined,
+        ),
       ];
     },
   };
@@ -107,20 +110,19 @@ export const settingsValidator: SettingsValidator = {
     const usual = repository === before.repository ? before.member : view.self.name;
     const member = after.member || (repository.startsWith('/') ? usual : '');
     const isNew = repository !== '' && repository !== before.repository && !context?.isRestored;
-    if (isNew && context?.storage === 'none') return { refused: notShared, path: ['repository'] };
+    if (isNew && context?.storage === 'none')
+      return { refused: problemText('backup-not-shared'), path: ['repository'] };
     const problem = isNew && member === view.self.name ? await targetProblem(host, repository) : undefined;
     if (problem !== undefined) return { refused: problem, path: ['repository'] };
     const hasRestic = view.nodes.some(({ capabilities }) => capabilities.includes('restic'));
     if (isNew && !hasRestic && !context?.packages.includes('restic'))
-      return { refused: 'no member has restic: add it to "packages"', path: ['repository'] };
+      return { refused: problemText('restic-missing'), path: ['repository'] };
     const password = secretOf(view, 'password');
     const createsPassword =
       repository !== '' && password === '' && !context?.isRestored && after.password === undefined;
     if (createsPassword) after.password = randomBytes(24).toString('base64url');
     const storing = (key: string) =>
-      key === 'password' && createsPassword
-        ? 'create a password: run "clusterctl backup password", and keep a copy outside the cluster'
-        : `store the ${key}`;
+      key === 'password' && createsPassword ? problemText('password-created') : `store the ${key}`;
     const isMoved = repository !== before.repository || member !== before.member;
     const given = secretKeys.filter(key => after[key] !== undefined && after[key] !== secretOf(view, key));
     const place =
@@ -139,11 +141,7 @@ export const settingsValidator: SettingsValidator = {
       changes: [...(isMoved || at !== before.at ? [place] : []), ...given.map(storing)],
       disruptions: [
         ...(repository === '' && before.repository !== '' ? ['make no more backups'] : []),
-        ...(password !== '' && given.includes('password')
-          ? [
-              'forget the present password, which the earlier backups need. "clusterctl backup password" prints it',
-            ]
-          : []),
+        ...(password !== '' && given.includes('password') ? [problemText('password-replaced')] : []),
       ],
     };
   },

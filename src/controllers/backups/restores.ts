@@ -6,6 +6,7 @@ import { pieceOf } from '../../host/pieces.ts';
 import { tryRun } from '../../host/run-checked.ts';
 import { Task } from '../../host/tasks.ts';
 import { accountsInBackup, objectsInBackup, ownClusters, stateInBackup } from '../../model/backup.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Account, InputOf } from '../../model/tasks.ts';
 import { settingsIn as usersIn } from '../../model/users.ts';
@@ -24,16 +25,14 @@ async function accountOf(host: Host, uid: number): Promise<Account | undefined> 
 
 async function readerOf(host: Host, view: ClusterView, uid: number): Promise<InputOf<'list'>> {
   const account = uid === 0 ? undefined : await accountOf(host, uid);
-  if (uid !== 0 && !account)
-    throw new Error('your account does not exist on this member: run "clusterctl service show users"');
+  if (uid !== 0 && !account) throw new Error(problemText('account-missing'));
   return { repository: await repositoryOf(host, view), account, clusters: ownClusters(view) };
 }
 
 /** Each user gets one question at a time, because each starts programs as root. */
 function questionOf<Kind extends 'list' | 'versions'>(host: Host, kind: Kind, uid: number): Task<Kind> {
   const task = new Task(host, kind, `question-${uid}`);
-  if (uid !== 0 && task.isAsked)
-    throw new Error('another request of yours is still running: try again in a moment');
+  if (uid !== 0 && task.isAsked) throw new Error(problemText('request-busy'));
   return task;
 }
 

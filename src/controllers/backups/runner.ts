@@ -5,7 +5,7 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { fromPieces } from '../../host/pieces.ts';
 import { Task } from '../../host/tasks.ts';
-import { coordinatorOf, readyServers } from '../../integrations/k3s/view.ts';
+import { readyServers } from '../../integrations/k3s/view.ts';
 import {
   accountsInBackup,
   objectsInBackup,
@@ -23,9 +23,11 @@ import {
   stagingFolder,
   storageInUse,
 } from '../../model/home.ts';
+import { oneLine } from '../../model/one-line.ts';
 import { runningOperations } from '../../model/operations.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../model/requests.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import { accountingMemberIn } from '../../model/slurm.ts';
 import { type Repository, type Shared, snapshotTop } from '../../model/tasks.ts';
 import { sizeText } from '../../model/text.ts';
@@ -49,23 +51,19 @@ const skipped = [
 ];
 const done: TaskStatus = { state: 'done', text: '' };
 
-export const notShared =
-  'the members do not share their folders, so a backup would have no files: run "clusterctl home set replicated" first';
-
 /** @throws Error if the repository must not be used */
 export async function repositoryOf(host: Host, view: ClusterView): Promise<Repository> {
   const { repository: address } = settingsIn(view);
   const password = secretOf(view, 'password');
   const problem = await targetProblem(host, address);
-  if (password === '')
-    throw new Error('the password is missing: run "clusterctl backup set" with --password-file');
+  if (password === '') throw new Error(problemText('password-missing'));
   if (problem !== undefined) throw new Error(problem);
   return { address, password, environment: secretOf(view, 'environment'), sshKey: secretOf(view, 'sshKey') };
 }
 
 /** @throws Error */
 function sourceIn(view: ClusterView): Shared {
-  if (storageInUse(view) === 'none') throw new Error(notShared);
+  if (storageInUse(view) === 'none') throw new Error(problemText('backup-not-shared'));
   if (homeSettingsIn(view)?.move?.stage === 'copying')
     throw new Error('the files are moving to another storage');
   return sharedIn(view);
@@ -204,8 +202,12 @@ export class Runner {
     try {
       const ask = (offset: number) =>
         this.#parts.counterparts.ask(holder, 'slurm.accounts', { offset }, dumpTimeoutMs);
+      const isCurrent = await this.#parts.counterparts.ask(holder, 'slurm.dumpAccounts', null, dumpTimeoutMs);
       await saveDump(host, file, await fromPieces(ask));
-      return '';
+      // An earlier dump is better than none.
+      return isCurrent
+        ? ''
+        : 'the latest accounting history (the database could not be dumped, so it has an earlier dump)';
     } catch (error) {
       return `the latest accounting history (${messageOf(error)})`;
     }
@@ -213,7 +215,7 @@ export class Runner {
 
   /** Like {@link #fetchAccounts}, for the objects of Kubernetes. */
   async #fetchObjects(host: Host, view: ClusterView, file: string): Promise<string> {
-    if (!coordinatorOf(view)) return '';
+    if (!view.assignments.some(each => each.service === 'k3s')) return '';
     const { counterparts } = this.#parts;
     const [server] = readyServers(view);
     try {

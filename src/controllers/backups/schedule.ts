@@ -7,6 +7,8 @@ import {
   standingFailure,
 } from '../../model/backup.ts';
 import { isShared } from '../../model/home.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 
@@ -58,7 +60,10 @@ function coarseAgeText(ms: number): string {
 }
 
 /** Describes the latest backup and the latest check. The reason is empty if all is well. */
-export function summaryOf(view: ClusterView): { readonly reason: string; readonly detail: string } {
+export function summaryOf(view: ClusterView): {
+  readonly problems: readonly Problem[];
+  readonly detail: string;
+} {
   const backupAgeMs = ageOf(view, 'done');
   const checkAgeMs = ageOf(view, 'checked');
   const sinceMs = view.wallMs - settingsIn(view).sinceMs;
@@ -69,24 +74,22 @@ export function summaryOf(view: ClusterView): { readonly reason: string; readonl
     .filter(({ home }) => !isShared(home))
     .map(({ name }) => name);
   const problems = [
-    failure && { reason: 'backup-failed', detail: `the backup failed: ${failure.fields.text}` },
-    failedCheck && {
-      reason: 'backup-unreadable',
-      detail: `reading it back failed: ${failedCheck.fields.text}`,
-    },
-    omitted !== '' && { reason: 'backup-omits', detail: `it lacks ${omitted}` },
-    (backupAgeMs ?? sinceMs) >= backupAgeMsMax && { reason: 'backup-old', detail: '' },
-    (checkAgeMs ?? sinceMs) >= checkAgeMsMax && { reason: 'backup-unchecked', detail: '' },
+    failure && newProblem('backup-failed', { cause: String(failure.fields.text) }),
+    failedCheck && newProblem('backup-unreadable', { cause: String(failedCheck.fields.text) }),
+    omitted !== '' && newProblem('backup-omits', { what: String(omitted) }),
+    (backupAgeMs ?? sinceMs) >= backupAgeMsMax &&
+      newProblem('backup-old', { age: coarseAgeText(backupAgeMs ?? sinceMs) }),
+    (checkAgeMs ?? sinceMs) >= checkAgeMsMax && newProblem('backup-unchecked'),
   ].filter(each => typeof each === 'object');
   const parts = [
     backupAgeMs === undefined
       ? 'there is no backup yet'
       : `the last backup is ${coarseAgeText(backupAgeMs)} old`,
-    ...problems.map(({ detail }) => detail),
+
     !failedCheck &&
       backupAgeMs !== undefined &&
       (checkAgeMs === undefined ? 'not read back yet' : `read back ${coarseAgeText(checkAgeMs)} ago`),
     elsewhere.length > 0 && `the homes of ${elsewhere.join(', ')} are not in /cluster, and have no backup`,
   ];
-  return { reason: problems[0]?.reason ?? '', detail: parts.filter(Boolean).join('; ') };
+  return { problems, detail: parts.filter(Boolean).join('; ') };
 }

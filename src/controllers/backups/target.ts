@@ -7,6 +7,7 @@ import { mountsFrom, readMounts } from '../../host/mounts.ts';
 import { entriesAt } from '../../host/owners.ts';
 import { tryRun } from '../../host/run-checked.ts';
 import { nobodyId } from '../../model/home.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 
 const unitFolder = '/etc/systemd/system';
 
@@ -41,16 +42,16 @@ export async function targetProblem(host: Host, repository: string): Promise<str
     return output?.trimEnd();
   };
   const real = await resolve(repository);
-  if (real === undefined) return `${repository} does not respond: check its disk`;
+  if (real === undefined) return problemText('target-silent', { path: repository });
   const way = [...new Set([...wayTo(repository), ...wayTo(real)])];
   const mounted = (await readMounts(host)).map(({ folder }) => folder);
   for (const place of (await plannedMountPoints(host)).filter(each => way.includes(each)))
     if (!mounted.includes((await resolve(place)) ?? place))
-      return `nothing is mounted at ${place}, so the backups would go to another disk: connect its disk, and run "mount ${place}"`;
+      return problemText('target-not-mounted', { path: place });
   const [open] =
     [...(await entriesAt(host, way))].find(
       ([, { uid, mode, isLink }]) =>
         (uid >= firstUserId && uid !== nobodyId) || (!isLink && (mode & 0o002) !== 0),
     ) ?? [];
-  return open === undefined ? undefined : `users can change ${open}: give it to root`;
+  return open === undefined ? undefined : problemText('target-open', { path: open });
 }

@@ -14,9 +14,12 @@ import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
 import { isIpv4 } from '../../model/home.ts';
-import { keeperReport } from '../../model/namespaces.ts';
+import { keeperStatus } from '../../model/namespaces.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import { failedWith, faultOf, withProblems } from '../../model/report.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { statusIn } from '../../model/statuses.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
@@ -72,14 +75,14 @@ class FirewallRole implements RoleGroup {
   watch = async (host: Host) => String(await containerBridges(host));
   /** Somebody may flush the table at any time. */
   restMs = () => 10_000;
-  follows = ({ status }: ServiceReport) => Boolean(status?.addresses?.length);
+  follows = (report: ServiceReport) => Boolean(statusIn(report, 'firewall').addresses?.length);
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const own = view.nodes.find(({ id }) => id === view.self.id);
     if (!own) return [];
     const others = host.addresses().filter(each => each !== own.ip);
     const status = { addresses: others.toSorted().slice(0, otherAddressesMax) };
-    const report = { service, role: service, token: 0, step: '', reason: '', detail: '', status };
+    const report = { service, role: service, token: 0, step: '', detail: '', status };
     const ofAgent = agentPorts(own, this.#agentPorts);
     const ofServices = servicePorts(view, own);
     let policy: Policy;
@@ -89,10 +92,9 @@ class FirewallRole implements RoleGroup {
       script = rulesetText(policy);
       await this.#table.keep(host, script);
     } catch (error) {
-      const { reason, message: detail } = serviceErrorFrom(error);
       // Users must not get the ports just because the table is missing. The first problem is the one to report.
       await reservePorts(host, ofServices).catch(() => {});
-      return [{ ...report, state: 'failing', step: 'table', reason, detail }];
+      return [{ ...report, ...failedWith(error), step: 'table' }];
     }
     const ready = {
       ...report,
@@ -121,7 +123,9 @@ class FirewallRole implements RoleGroup {
       await this.#table.save(host, script);
       return [ready];
     } catch (error) {
-      return [{ ...ready, reason: 'firewall-incomplete', detail: oneLine(messageOf(error)) }];
+      return [
+        withProblems<ServiceReport>(ready, newProblem('firewall-incomplete', { cause: messageOf(error) })),
+      ];
     }
   }
 
@@ -175,13 +179,14 @@ function kubernetesPolicy(view: ClusterView, ownIp: string, ports: Context['port
     // Pods use the API with their service accounts. A member that has no address yet has no port.
     closed: [...all, ...helperPorts].filter(({ number }) => number !== apiPort && number > 0),
     kubeletPort,
-    collectors: view.nodes.flatMap(each => keeperReport(each)?.status?.addresses?.filter(isIp) ?? []),
+    collectors: view.nodes.flatMap(each => keeperStatus(each).addresses?.filter(isIp) ?? []),
   };
 }
 
 function storagePolicy(view: ClusterView): StoragePolicy {
   const members = view.nodes.filter(({ ip }) => isIpv4(ip));
-  const isOpen = ({ reports }: ViewNode) => reports.some(({ reason }) => reason === 'firewall-off');
+  const isOpen = ({ reports }: ViewNode) =>
+    reports.map(faultOf).some(code => code === 'firewall-off' || code === 'nft-missing');
   return {
     ownIp: view.self.ip,
     serverIp: members.find(({ id }) => id === view.storage.volume?.server.node)?.ip,
@@ -195,7 +200,7 @@ const ipShape = z.ipv4().or(z.ipv6());
 const isIp = (text: string) => ipShape.safeParse(text).success;
 
 function publishedAddresses({ reports }: ViewNode): readonly string[] {
-  return reports.find(each => each.service === service)?.status?.addresses?.filter(isIp) ?? [];
+  return reports.flatMap(each => statusIn(each, 'firewall').addresses ?? []).filter(isIp);
 }
 
 /** Returns the addresses of a member that listens on a host name; empty if the name is unknown. */

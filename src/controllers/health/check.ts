@@ -1,6 +1,7 @@
 // The interface of a health check.
 
 import type { Host } from '../../host/host.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
 import type { ClusterView } from '../../model/view.ts';
 
 export interface HealthCheck {
@@ -14,7 +15,7 @@ export interface HealthCheck {
    * Resolves with the problem and its fix; undefined if the check passes or does not apply. The same problem must produce the same text. A
    * rejection counts as a failure. Must end within half a minute.
    */
-  run(host: Host, view: ClusterView): Promise<string | undefined>;
+  run(host: Host, view: ClusterView): Promise<Problem | undefined>;
   /** Makes the present state the normal one. Called when an operator resumes the member while the check fails. */
   accept?(host: Host): Promise<void>;
 }

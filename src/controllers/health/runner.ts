@@ -3,8 +3,10 @@
 import type { Host } from '../../host/host.ts';
 import { checksRole, service } from '../../model/checks.ts';
 import { reportListMax } from '../../model/limits.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf, problemFrom } from '../../model/service-error.ts';
 import { countText } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -20,7 +22,7 @@ interface Result {
   /** `unknown` until the check has passed once, or failed often enough. */
   verdict: 'unknown' | 'passing' | 'failing';
   /** The lasting problem, while the verdict is `failing`. */
-  problem: string | undefined;
+  problem: Problem | undefined;
   /** Number of results in a row that contradict the verdict. */
   against: number;
   atMs: number;
@@ -61,7 +63,7 @@ export class CheckRunner implements RoleGroup {
     );
     const due = [...this.#results.values()].filter(each => isNewDrain || isDue(each, view.nowMs));
     await Promise.all(
-      due.map(async each => record(each, await each.check.run(host, view).catch(messageOf), view.nowMs)),
+      due.map(async each => record(each, await problemFoundBy(each.check, host, view), view.nowMs)),
     );
     return [this.#report(drainId !== undefined)];
   }
@@ -77,7 +79,7 @@ export class CheckRunner implements RoleGroup {
 
   #report(isDrained: boolean): ServiceReport {
     const results = [...this.#results.values()];
-    const report = { service, role: checksRole, token: 0, step: '', reason: '' };
+    const report = { service, role: checksRole, token: 0, step: '' };
     const failing = results.filter(({ verdict }) => verdict === 'failing');
     const draining = failing.filter(({ check, isOverruled }) => check.effect !== 'warn' && !isOverruled);
     // A drained member is resumed on the strength of this report, so it must not pass while a result is in doubt.
@@ -90,8 +92,9 @@ export class CheckRunner implements RoleGroup {
     return {
       ...report,
       state: draining.length > 0 ? 'failing' : 'ready',
-      reason: 'check-failed',
-      detail: oneLine(failing.map(({ problem }) => problem).join('; ')),
+      // The problems that drain the member come first.
+      problems: [...new Set([...draining, ...failing])].flatMap(({ problem }) => problem ?? []),
+      detail: '',
       status: {
         failedChecks: failing.slice(0, reportListMax).map(({ check, isOverruled }) => ({
           name: check.name,
@@ -109,7 +112,7 @@ function isDue({ verdict, against, atMs }: Result, nowMs: number): boolean {
   return nowMs - atMs >= 0.9 * intervalMs[kind];
 }
 
-function record(result: Result, problem: string | undefined, nowMs: number): void {
+function record(result: Result, problem: Problem | undefined, nowMs: number): void {
   const hasFailed = problem !== undefined;
   const agrees = hasFailed === (result.verdict === 'failing');
   result.atMs = nowMs;
@@ -120,4 +123,18 @@ function record(result: Result, problem: string | undefined, nowMs: number): voi
   result.problem = problem;
   result.against = 0;
   result.isOverruled &&= hasFailed;
+}
+
+async function problemFoundBy(
+  check: HealthCheck,
+  host: Host,
+  view: ClusterView,
+): Promise<Problem | undefined> {
+  try {
+    return await check.run(host, view);
+  } catch (error) {
+    const problem = problemFrom(error);
+    if (problem.code === 'home-silent') return problem;
+    return newProblem('check-failed', { check: check.name, cause: messageOf(error) });
+  }
 }

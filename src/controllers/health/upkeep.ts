@@ -9,6 +9,8 @@ import { waitUntil } from '../../host/wait-until.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { service } from '../../model/checks.ts';
 import { isEvacuating } from '../../model/drains.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
+import { faultOf } from '../../model/report.ts';
 import { isLaptop } from '../../model/tags.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -22,24 +24,24 @@ const options = { timeoutMs: commandTimeoutMs };
 export function upkeepGroup(peers: readonly string[], currentView: () => Promise<ClusterView>): RoleGroup {
   const steps = [
     {
-      problem: 'member names may not resolve',
-      warns: true,
+      what: 'member names may not resolve',
+      warns: 'machine-upkeep',
       run: (host: Host, view: ClusterView) => keepHostNames(host, view, peers),
     },
-    { problem: 'users cannot open the AMD GPUs', warns: true, run: openAmdCards },
+    { what: 'users cannot open the AMD GPUs', warns: 'machine-upkeep', run: openAmdCards },
     {
-      problem: 'confined programs cannot use the shared homes',
-      warns: true,
+      what: 'confined programs cannot use the shared homes',
+      warns: 'machine-upkeep',
       run: (host: Host) => keepSandboxes(host, true),
     },
-    { problem: 'cannot limit the size of the logs', warns: true, run: trimLogs },
+    { what: 'cannot limit the size of the logs', warns: 'machine-upkeep', run: trimLogs },
     {
-      problem: 'a full disk would stop SLURM',
-      warns: true,
+      what: 'a full disk would stop SLURM',
+      warns: 'machine-upkeep',
       run: (host: Host) => shareRootReserve(host, true),
     },
-    { problem: 'jobs can fail when their user logs out', warns: true, run: keepSemaphores },
-    { problem: 'cannot prevent suspend', warns: true, run: keepAwake },
+    { what: 'jobs can fail when their user logs out', warns: 'machine-upkeep', run: keepSemaphores },
+    { what: 'cannot prevent suspend', warns: 'machine-upkeep', run: keepAwake },
   ] as const;
   return {
     name: 'upkeep',
@@ -49,7 +51,7 @@ export function upkeepGroup(peers: readonly string[], currentView: () => Promise
     },
     async pass(host, view) {
       const report = await maintain(steps, host, view, readyReport(service, 'upkeep'));
-      return report.reason === '' ? [] : [report];
+      return faultOf(report) === undefined ? [] : [report];
     },
   };
 }
@@ -151,5 +153,5 @@ async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void
   const isListed = async () =>
     (await host.run('systemd-inhibit', ['--list', '--no-pager'], options)).stdout.includes('ClusterOS');
   if (!(await waitUntil(host, { timeoutMs: 5000, pollMs: 250 }, isListed)))
-    throw new Error(`see "journalctl -u ${inhibitorUnit}"`);
+    throw new Error(problemText('inhibitor-missing', { unit: inhibitorUnit }));
 }

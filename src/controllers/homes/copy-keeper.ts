@@ -22,6 +22,7 @@ import {
   memberAt,
   wantsHandover,
 } from '../../model/placement.ts';
+import { newProblem, sentenceOf } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
 import type { Copy, StorageChange } from '../../model/state/storage.ts';
@@ -29,7 +30,7 @@ import { isNear } from '../../model/time.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { type CopyFacts, type CopyStep, nextCopyStep } from './copy-plan.ts';
-import { needRoom } from './growth.ts';
+import { needData, needRoom } from './growth.ts';
 import { creatorOf, linkOf, type Replica } from './replica.ts';
 
 type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view'>;
@@ -39,11 +40,7 @@ const stampIntervalMs = 3_600_000;
 /** A comparison reads both copies. Debian checks its RAID arrays and ZFS pools as often. */
 const compareIntervalMs = 30 * 24 * 3_600_000;
 
-const lost = (what: string) =>
-  new ServiceError(
-    'copy-lost',
-    `${what}, so this member does not serve: see "When a copy is lost" in docs/files.md`,
-  );
+const lost = (what: string) => new ServiceError(newProblem('copy-lost', { what }));
 const noLog = () =>
   new Waiting('copy', 'waiting for the leader to record which copy of the shared folders is current');
 
@@ -229,10 +226,15 @@ export class CopyKeeper {
   }
 
   #diskFailed({ view, image }: Replica): ServiceError {
-    const text = `the disk with ${image.data} has failed: see "journalctl --dmesg"`;
+    const problem = newProblem('copy-offline', { what: `the disk with ${image.data} has failed` });
     const key = `disk ${view.self.id} ${Math.floor(view.wallMs / (24 * 3_600_000))}`;
-    this.#notify({ key, event: 'home.copy-damaged', message: `${view.self.name}: ${text}`, fields: {} });
-    return new ServiceError('copy-offline', text);
+    this.#notify({
+      key,
+      event: 'home.copy-damaged',
+      message: `${view.self.name}: ${sentenceOf(problem)}`,
+      fields: {},
+    });
+    return new ServiceError(problem);
   }
 
   async #confirm(replica: Replica, isStandbyCurrent: boolean): Promise<void> {
@@ -291,6 +293,7 @@ async function attach({ host, view, volume, copy, isServer, resource, image }: R
     await image.create(volume.sizeGib, isServer, creatorOf(view));
   }
   // DRBD refuses a peer that is smaller than the volume has become meanwhile.
+  await needData(image, view);
   if (!isServer && (await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
   await resource.attach(image);
 }

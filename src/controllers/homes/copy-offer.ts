@@ -8,8 +8,10 @@ import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/re
 import { hasOwnExports } from '../../integrations/nfs/server.ts';
 import { isIpv4 } from '../../model/home.ts';
 import { placeOn } from '../../model/placement.ts';
-import type { RoleStatus } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
+import { problemFrom } from '../../model/service-error.ts';
+import type { CopyStatus } from '../../model/statuses.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Replica } from './replica.ts';
 
@@ -20,7 +22,7 @@ interface Survey {
   readonly atMs: number;
   /** What the answer depends on. */
   readonly inputs: readonly unknown[];
-  readonly obstacle: string | undefined;
+  readonly obstacle: Problem | undefined;
   readonly isSolidState: boolean | undefined;
 }
 
@@ -28,19 +30,19 @@ export class CopyOffer {
   #survey: Survey | undefined;
 
   /** Why this machine's software cannot keep a copy, as of the last offer. It continues "this machine". */
-  get softwareObstacle(): string | undefined {
+  get softwareObstacle(): Problem | undefined {
     return this.#survey?.obstacle;
   }
 
   /** What the leader must know in order to place a copy here, or to let it grow. */
-  async observe(host: Host, view: ClusterView, replicas: readonly Replica[]): Promise<RoleStatus> {
+  async observe(host: Host, view: ClusterView, replicas: readonly Replica[]): Promise<CopyStatus> {
     const { disk } = placeOn(view, view.self.id);
     const sizeGib = (await replicas.at(-1)?.image.sizeGib()) ?? 0;
     const ofDisk = await diskObstacle(host, disk);
     const survey = await this.#recentSurvey(host, disk, view.nowMs);
-    const ofNetwork = isIpv4(view.self.ip) ? undefined : 'has no IPv4 address in the cluster';
+    const ofNetwork = isIpv4(view.self.ip) ? undefined : newProblem('no-ipv4');
     const obstacle = survey.obstacle ?? ofNetwork ?? ofDisk;
-    if (obstacle) return { obstacle: oneLine(obstacle), sizeGib };
+    if (obstacle) return { obstacle, sizeGib };
     const onDisk = replicas.find(({ copy }) => copy.disk === disk);
     const takenGib = (await onDisk?.image.sizeGib()) ?? 0;
     const freeGib = twoDigitsOf(await spareGib(host, disk));
@@ -69,11 +71,11 @@ export class CopyOffer {
 }
 
 /** Mounts the disk. Resolves with the reason why it cannot take a copy, if there is one. */
-async function diskObstacle(host: Host, disk: string): Promise<string | undefined> {
+async function diskObstacle(host: Host, disk: string): Promise<Problem | undefined> {
   try {
     await mountDisk(host, disk);
   } catch (error) {
-    return messageOf(error);
+    return problemFrom(error);
   }
   const isSystemDisk = disk === '';
   return isSystemDisk ? await systemDiskObstacle(host) : undefined;

@@ -2,8 +2,9 @@
 
 import { type DeviceState, isInSync } from '../../integrations/drbd/drbd.ts';
 import { isHere } from '../../model/drains.ts';
-import { copyRole, serverRole, service } from '../../model/home.ts';
+import { copyRole, serverRole, service, storageReport } from '../../model/home.ts';
 import {
+  canStandbyServe,
   capacityGib,
   isSamePlace,
   isStandbyExcused,
@@ -11,8 +12,11 @@ import {
   placeOn,
   whyNoCopy,
 } from '../../model/placement.ts';
-import type { RoleStatus, ServiceReport } from '../../model/report.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem, sentenceOf } from '../../model/problems/catalogue.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import type { ServiceError } from '../../model/service-error.ts';
+import type { CopyStatus } from '../../model/statuses.ts';
 import { isLaptop } from '../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
@@ -29,8 +33,8 @@ export interface ReplicaState extends Pick<Replica, 'volume' | 'copy' | 'isServe
 
 export interface CopyObservation {
   readonly replicas: readonly ReplicaState[];
-  readonly offer: RoleStatus;
-  readonly softwareObstacle: string | undefined;
+  readonly offer: CopyStatus;
+  readonly softwareObstacle: Problem | undefined;
   /** Whether this member's standby has kept failing, so that another member should get the copy. */
   readonly isDiskBroken: boolean;
   /** The size that the volume should have. Set only while this member exports it. */
@@ -47,22 +51,30 @@ export function copyReport(view: ClusterView, observed: CopyObservation): Servic
     // A copy that cannot grow still works.
     const state = replicas.some(lacksRoom) ? 'ready' : 'failing';
     // With another DRBD, for one, the error itself says little.
-    const cause = softwareObstacle ? `this machine ${softwareObstacle}; ` : '';
-    return { ...report, state, reason: error.reason, detail: `${cause}${error.message}` };
+    const problem = softwareObstacle
+      ? newProblem('copy-obstructed', { obstacle: sentenceOf(softwareObstacle), cause: error.message })
+      : error.problem;
+    return { ...report, state, problems: [problem] };
   }
-  if (server && status.differingKib) {
-    const detail = `the copies of the shared folders differ in ${status.differingKib} KiB: run "clusterctl home verify"`;
-    return { ...report, reason: 'copies-differ', detail };
+  if (server && status.differingKib)
+    return { ...report, problems: [newProblem('copies-differ', { kib: status.differingKib })] };
+  if (server) {
+    const problem = standbyProblem(view, server);
+    if (problem) return { ...report, problems: [problem] };
+    return {
+      ...report,
+      detail: `serves ${server.volume.sizeGib} GiB, which can grow to ${capacityGib(view)} GiB`,
+    };
   }
-  if (server) return { ...report, ...serverText(view, server) };
-  if (replicas.length === 0) return { ...report, state: 'absent', detail: status.obstacle ?? '' };
+  if (replicas.length === 0)
+    return { ...report, state: 'absent', detail: status.obstacle ? sentenceOf(status.obstacle) : '' };
   return {
     ...report,
     detail: view.storage.volume?.isStandbyCurrent ? 'has the second copy' : 'is catching up',
   };
 }
 
-function statusOf(view: ClusterView, observed: CopyObservation): RoleStatus {
+function statusOf(view: ClusterView, observed: CopyObservation): CopyStatus {
   const { replicas, offer, wantedGib } = observed;
   const server = replicas.find(({ isServer }) => isServer);
   const obstacle = obstacleOf(view, observed);
@@ -81,20 +93,23 @@ const lacksRoom = ({ error }: ReplicaState) => error?.reason === 'copy-no-room';
 
 function isWorking(replica: ReplicaState): boolean {
   const hasAllData = replica.isServer || replica.volume.isStandbyCurrent;
-  return !replica.error || (hasAllData && lacksRoom(replica));
+  // The kernel keeps a deleted file until its device is closed, so the server can still serve and hand over.
+  const servesDeletedFile =
+    replica.isServer && replica.device !== undefined && replica.error?.reason === 'copy-deleted';
+  return !replica.error || (hasAllData && lacksRoom(replica)) || servesDeletedFile;
 }
 
 /** Why the standby should move to another member, judging by how it has fared here. */
-function obstacleOf(view: ClusterView, { replicas, isDiskBroken }: CopyObservation): string | undefined {
+function obstacleOf(view: ClusterView, { replicas, isDiskBroken }: CopyObservation): Problem | undefined {
   // A full system disk is no obstacle for a disk that was added since.
   const place = placeOn(view, view.self.id);
   const isStuck = replicas.some(each => !each.isServer && lacksRoom(each) && isSamePlace(each.copy, place));
-  if (isStuck) return firstErrorOf(replicas)?.message;
-  return isDiskBroken ? 'has a disk that keeps failing: see "journalctl --dmesg"' : undefined;
+  if (isStuck) return firstErrorOf(replicas)?.problem;
+  return isDiskBroken ? newProblem('disk-keeps-failing') : undefined;
 }
 
 /** What only the kernel of this member knows about a copy. */
-function findingsOf({ copy, isServer, device, wasInSync }: ReplicaState): RoleStatus {
+function findingsOf({ copy, isServer, device, wasInSync }: ReplicaState): CopyStatus {
   if (device?.disk !== 'UpToDate') return {};
   const { comparedPercent, outOfSyncKib } = device;
   if (!isServer) return outOfSyncKib > 0 || wasInSync ? { provenCopy: copy.id } : {};
@@ -105,23 +120,34 @@ function findingsOf({ copy, isServer, device, wasInSync }: ReplicaState): RoleSt
 }
 
 /** Warns while the files have only one current copy, unless the cluster has only one machine that stays. */
-function serverText(
-  view: ClusterView,
-  { volume, device }: ReplicaState,
-): Pick<ServiceReport, 'reason' | 'detail'> {
+function standbyProblem(view: ClusterView, { volume, device }: ReplicaState): Problem | undefined {
   const standby = memberAt(view, volume.standby);
-  const others = view.nodes.filter(each => each.id !== view.self.id && !isLaptop(each));
-  const isAlone = !standby && others.length === 0;
-  if (volume.isStandbyCurrent || isAlone)
-    return { reason: '', detail: `serves ${volume.sizeGib} GiB, which can grow to ${capacityGib(view)} GiB` };
-  const why = standby
-    ? `${standby.name} ${standbyText(view, standby, device)}`
-    : others.map(each => `${each.name} ${whyNoCopy(view, each) ?? 'is about to get one'}`).join('; ');
-  return { reason: 'one-copy', detail: `the shared folders have only one current copy: ${why}` };
+  if (!standby) return missingStandby(view);
+  const member = standby.name;
+  if (volume.isStandbyCurrent) {
+    // The log soon records that the copy of an absent standby is stale. An agent that has just started has no report yet.
+    const isKnown = isHere(standby) && storageReport(standby) !== undefined;
+    if (!isKnown || canStandbyServe(view)) return undefined;
+    return newProblem('home-no-failover', {
+      server: view.self.name,
+      member,
+      why: whyNoCopy(view, standby) ?? 'has a problem with its copy',
+    });
+  }
+  if (!isHere(standby)) return newProblem('one-copy', { member, why: 'is offline' });
+  if (device?.syncedPercent !== undefined)
+    return newProblem('copy-syncing', { member, percent: device.syncedPercent });
+  return newProblem('one-copy', {
+    member,
+    why: isStandbyExcused(view) ? 'is drained' : 'is not connected yet',
+  });
 }
 
-function standbyText(view: ClusterView, standby: ViewNode, device: DeviceState | undefined): string {
-  if (!isHere(standby)) return 'is offline: start it, or remove it';
-  if (device?.syncedPercent !== undefined) return `has copied ${device.syncedPercent} %`;
-  return isStandbyExcused(view) ? 'is drained' : 'is not connected yet';
+/** A single machine is not unhealthy for having one copy. */
+function missingStandby(view: ClusterView): Problem | undefined {
+  const [first, ...others] = view.nodes.filter(each => each.id !== view.self.id && !isLaptop(each));
+  if (!first) return undefined;
+  const whyNot = (node: ViewNode) => whyNoCopy(view, node) ?? 'is about to get one';
+  const why = [whyNot(first), ...others.map(each => `${each.name} ${whyNot(each)}`)].join('; ');
+  return newProblem('one-copy', { member: first.name, why });
 }

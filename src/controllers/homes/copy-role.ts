@@ -7,6 +7,7 @@ import { type DeviceState, silentDisk } from '../../integrations/drbd/drbd.ts';
 import { Image, imageFolder, imagesOn } from '../../integrations/drbd/image.ts';
 import {
   hasOwnExports,
+  hasShutDown,
   isExporting,
   prepareServer,
   runFolder,
@@ -15,6 +16,7 @@ import {
 } from '../../integrations/nfs/server.ts';
 import { isHere } from '../../model/drains.ts';
 import { copyRole, isOfStorage, usesReplicas } from '../../model/home.ts';
+import { oneLine } from '../../model/one-line.ts';
 import {
   capacityGib,
   isStandbyExcused,
@@ -24,8 +26,11 @@ import {
   wantedSizeGib,
   wantsHandover,
 } from '../../model/placement.ts';
+import type { ProblemCode } from '../../model/problems/catalogue.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { oneLine, type ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import { faultOf, reportText } from '../../model/report.ts';
+import { ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
 import { everyCopyOf, isGivenUp } from '../../model/state/storage.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -48,6 +53,8 @@ const stepsMax = 30;
 /** How long a member gets no copy after its last one was given up as broken. */
 const brokenMs = 24 * 3_600_000;
 /** Has the cluster and the version of the storage on which this machine has last acted since it booted. */
+/** After these failures, a device that is open still has its data, and must still follow the log. */
+const keepData: readonly (ProblemCode | undefined)[] = ['copy-no-room', 'copy-deleted', 'volume-shut-down'];
 const versionFile = `${runFolder}/version`;
 
 export class CopyRole implements RoleGroup {
@@ -75,7 +82,8 @@ export class CopyRole implements RoleGroup {
     this.#server = new ServerWatch(parts.catchUp);
   }
 
-  follows = (report: ServiceReport) => this.#hasCopy && isOfStorage(report);
+  // A mount that fails is the first sign of a volume that has shut down.
+  follows = (report: ServiceReport) => this.#hasCopy && (isOfStorage(report) || report.state === 'failing');
   restMs = () => restMs;
   needsPassSoon = () => this.#needsPassSoon;
 
@@ -117,7 +125,7 @@ export class CopyRole implements RoleGroup {
     }
     if (!usesReplicas(view) && !this.#hasCopy) return [];
     const report = copyReport(view, await this.#observe(host, view, replicas));
-    if (report.reason === 'copies-differ') this.#noteDifference(view, report.detail);
+    if (faultOf(report) === 'copies-differ') this.#noteDifference(view, reportText(report));
     if (waiting) return [{ ...report, state: 'starting', detail: oneLine(waiting.message) }];
     return [{ ...report, detail: oneLine(report.detail) }];
   }
@@ -167,7 +175,7 @@ export class CopyRole implements RoleGroup {
   }
 
   #noteKept({ self }: ClusterView, folder: string): void {
-    const message = `${self.name} keeps its copy of the former shared folders in ${folder}: delete it if no file is missing.`;
+    const message = `${problemText('copy-kept', { member: self.name, folder })}.`;
     this.#notify({ key: `kept ${folder}`, event: 'home.moved', message, fields: {} });
   }
 
@@ -192,8 +200,8 @@ export class CopyRole implements RoleGroup {
     const isUrgent = isServer && device?.isSuspended === true;
     const mustWait = failure?.isDue === false && !isUrgent;
     // A copy that only cannot grow must still follow the log.
-    const onlyLacksRoom = device !== undefined && failure?.error.reason === 'copy-no-room';
-    if (mustWait && !onlyLacksRoom) return false;
+    const keepsData = device !== undefined && keepData.includes(failure?.error.reason);
+    if (mustWait && !keepsData) return false;
     try {
       // Any command would hang too. If this is the server, the standby takes over.
       if (disk.isHanging && !isUrgent) throw silentDisk();
@@ -202,6 +210,8 @@ export class CopyRole implements RoleGroup {
       if (hasServerFailed) this.#server.reset();
       if (await this.#keeper.step(replica, hasServerFailed)) return true;
       if (mustWait) return false;
+      if (isServer && device?.isSuspended === false && (await hasShutDown(replica.host)))
+        throw new ServiceError(newProblem('volume-shut-down', { member: view.self.name }));
       if (await this.#keeper.maintain(replica)) return true;
       if (await grow(replica)) return true;
       this.#failures.delete(copy.id);
@@ -216,7 +226,7 @@ export class CopyRole implements RoleGroup {
   #noteFailure({ view, volume, copy, resource, isServer }: Replica, error: ServiceError): void {
     this.#failures.set(copy.id, { attempts: this.#attempts[resource.number], isDue: false, error });
     const isStaleStandby = !isServer && !volume.isStandbyCurrent;
-    const mayBeDisk = !['copy-no-room', 'copy-lost'].includes(error.reason);
+    const mayBeDisk = !['copy-no-room', 'copy-lost', 'copy-deleted'].includes(error.reason);
     if (isStaleStandby && mayBeDisk)
       this.#trouble = { firstMs: this.#trouble?.firstMs ?? view.nowMs, lastMs: view.nowMs };
   }

@@ -5,14 +5,14 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { entriesAt } from '../../host/owners.ts';
 import { accountName, isPerson } from '../../model/accounts.ts';
-import { homesFolder, mountReport } from '../../model/home.ts';
+import { homesFolder, mountStatus } from '../../model/home.ts';
 import { reportListMax, usersMax } from '../../model/limits.ts';
-import type { RoleStatus } from '../../model/report.ts';
+import type { StatusOfKind } from '../../model/statuses.ts';
 import type { WantedFolder } from '../../model/tasks.ts';
 import { settingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 
-type People = NonNullable<RoleStatus['homesWanted']>;
+type People = NonNullable<StatusOfKind<'mount'>['homesWanted']>;
 
 /** `systemd` serves only the accounts of services and containers (nss-systemd(8)). */
 async function hasDirectory(host: Host): Promise<boolean> {
@@ -64,7 +64,7 @@ function mayHaveHome(view: ClusterView, { name, uid }: People[number]): boolean 
 /** The homes that the members ask for. Pure. */
 export function directoryHomes(view: ClusterView, own: People): readonly WantedFolder[] {
   const others = view.nodes.filter(({ id }) => id !== view.self.id);
-  const all = [...own, ...others.flatMap(node => mountReport(node)?.status?.homesWanted ?? [])];
+  const all = [...own, ...others.flatMap(node => mountStatus(node).homesWanted ?? [])];
   const wanted = all.filter(each => mayHaveHome(view, each));
   return wanted.map(each => ({ path: homeOf(each), kind: 'private-home', id: each.uid }));
 }

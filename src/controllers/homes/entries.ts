@@ -6,7 +6,6 @@ import type { Host } from '../../host/host.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
 import { Task } from '../../host/tasks.ts';
 import {
-  foreignHomeText,
   homesFolder,
   isShared,
   nobodyId,
@@ -20,6 +19,8 @@ import {
 import { service as k3s } from '../../model/k3s.ts';
 import { runningOperations } from '../../model/operations.ts';
 import { isServedHere } from '../../model/placement.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { WantedFolder } from '../../model/tasks.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
@@ -58,14 +59,12 @@ const areArriving = (view: ClusterView) =>
 
 const isOpen = (entry: Entry | undefined) => entry !== undefined && (entry.mode & 0o022) !== 0;
 
-function problemWith({ path, kind, id }: WantedFolder, entry: Entry | undefined): readonly string[] {
-  if (entry?.isCovered)
-    return [
-      `UID ${entry.uid} has mounted a file system on ${path}, which hides the folder here: run "umount -l ${path}"`,
-    ];
-  if (kind === 'home' && entry && !belongsTo(entry, id)) return [foreignHomeText(path, entry.uid)];
+function problemWith({ path, kind, id }: WantedFolder, entry: Entry | undefined): readonly Problem[] {
+  if (entry?.isCovered) return [newProblem('folder-covered', { uid: entry.uid, path })];
+  if (kind === 'home' && entry && !belongsTo(entry, id))
+    return [newProblem('foreign-home', { path, uid: entry.uid })];
   if (kind === 'project' && entry && !entry.isLink && (entry.gid !== id || entry.uid !== 0))
-    return [`${path} does not belong to the project: as root, move the folder away`];
+    return [newProblem('foreign-project', { path })];
   return [];
 }
 
@@ -80,7 +79,7 @@ export class Entries {
    * Creates what is missing, unless that is the server's work. /cluster must be ready. Resolves with a message for each problem.
    * @throws ServiceError if the folders do not respond
    */
-  async keep(host: Host, view: ClusterView, more: readonly WantedFolder[] = []): Promise<readonly string[]> {
+  async keep(host: Host, view: ClusterView, more: readonly WantedFolder[] = []): Promise<readonly Problem[]> {
     const wanted = [...wantedFolders(view), ...more];
     if (wanted.length === 0) return [];
     const look = () => entriesAt(host, [...parents, ...wanted.map(({ path }) => path)]);
@@ -96,15 +95,14 @@ export class Entries {
     if (problems.length === 0) this.quotaVersion = view.settings.users?.version ?? 0;
     const isDue = missing.length > 0 || parents.some(path => isOpen(entries.get(path)));
     if (isDue && (storageInUse(view) !== 'replicated' || isServer)) {
-      problems.push(...(await this.#create(host, view, missing)));
+      for (const cause of await this.#create(host, view, missing))
+        problems.push(newProblem('folder-not-created', { cause }));
       entries = await look();
     } else this.#last.wanted = '';
     const open = parents.filter(path => isOpen(entries.get(path)));
     return [
       ...problems,
-      ...open.map(
-        path => `users can create folders in ${path}, and so run code as a new user: run "chmod 755 ${path}"`,
-      ),
+      ...open.map(path => newProblem('folder-open', { path })),
       ...wanted.flatMap(each => problemWith(each, entries.get(each.path))),
     ];
   }

@@ -2,21 +2,25 @@
 import type { Host } from '../../host/host.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { isInSync } from '../../integrations/drbd/drbd.ts';
-import { gibOf, spareGib } from '../../integrations/drbd/image.ts';
+import { gibOf, type Image, spareGib } from '../../integrations/drbd/image.ts';
 import { volumeFolder } from '../../integrations/nfs/server.ts';
 import { memberAt, statusOf } from '../../model/placement.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { Copy } from '../../model/state/storage.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { Replica } from './replica.ts';
 
 /** @throws ServiceError */
 export async function needRoom(host: Host, { disk }: Copy, gib: number): Promise<void> {
   // The leader has decided by a report from some seconds ago, so allow for a little that was written since.
-  if ((await spareGib(host, disk)) + 1 < gib)
-    throw new ServiceError(
-      'copy-no-room',
-      `has no room for ${gib} GiB more: free some space, or run "clusterctl home use-disk"`,
-    );
+  if ((await spareGib(host, disk)) + 1 < gib) throw new ServiceError(newProblem('copy-no-room', { gib }));
+}
+
+/** Growing would create an empty file in the place of a deleted one. @throws ServiceError */
+export async function needData(image: Image, { self }: ClusterView): Promise<void> {
+  if (!(await image.hasData()))
+    throw new ServiceError(newProblem('copy-deleted', { folder: image.folder, member: self.name }));
 }
 
 /**
@@ -33,6 +37,7 @@ export async function grow({
   resource,
   image,
 }: Replica): Promise<boolean> {
+  await needData(image, view);
   const imageGib = await image.sizeGib();
   if (imageGib < volume.sizeGib) await needRoom(host, copy, volume.sizeGib - imageGib);
   if (Math.min(imageGib, await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);

@@ -17,9 +17,16 @@ import {
   sharedFolder,
   storagePackages,
 } from '../../model/home.ts';
-import { decideStorage, homeDisruptions, homeWork, removalDisruption } from '../../model/placement.ts';
+import {
+  decideStorage,
+  homeContinuity,
+  homeDisruptions,
+  homeWork,
+  removalDisruption,
+} from '../../model/placement.ts';
+import { problemText, sentenceOf } from '../../model/problems/catalogue.ts';
 import type { Refused } from '../../model/schema.ts';
-import { messageOf } from '../../model/service-error.ts';
+import { problemFrom } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { sizeText } from '../../model/text.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
@@ -42,10 +49,11 @@ export function homesController(parts: Parts) {
     settings: settingsValidator(parts),
     requests: homeRequests(parts.view),
     async capabilities(host) {
-      const obstacle = (await softwareObstacle(host).catch(messageOf)) ?? (await systemDiskObstacle(host));
+      const obstacle = (await softwareObstacle(host).catch(problemFrom)) ?? (await systemDiskObstacle(host));
       return obstacle === undefined ? ['home-storage'] : [];
     },
     decide: view => [...(parts.flag('replicated') ? replicatedFromStart(view) : []), ...decideStorage(view)],
+    continuity: homeContinuity,
     workLeft: homeWork,
     disruptions: homeDisruptions,
     removalDisruption,
@@ -80,7 +88,7 @@ function moveTo(
     return to === move.from
       ? { from: storage, stage: 'copying', by: '' }
       : {
-          refused: `the files are moving to ${storage}: wait for that, or go back to ${move.from}`,
+          refused: problemText('already-moving', { to: storage, from: move.from }),
           path: ['storage'],
         };
   const from = move?.from ?? storage;
@@ -147,7 +155,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     const changes = [`shared folders: ${storage} (was: ${before.storage})`];
     if (storage === 'replicated' && able.length === 1)
       changes.push('there will be only one copy, because only one member can store it');
-    if (move) changes.push('the originals of the files are kept: "clusterctl events" will say where');
+    if (move) changes.push(problemText('originals-kept'));
     for (const { name, home } of userSettingsIn(view)?.users ?? [])
       if (!isShared(home)) changes.push(`the home of ${name} stays in ${home}`);
     const validated = { settings: after, changes, disruptions: disruptionsOf(view, before, after) };
@@ -161,7 +169,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     const shortfall = shortfallOf(plan);
     if (shortfall === 0) return { ...validated, plan };
     return {
-      refused: `there is ${sizeText(shortfall)} too little room in ${plan.target}: delete files, or choose another storage`,
+      refused: problemText('storage-too-small', { size: sizeText(shortfall), target: plan.target }),
       path: ['storage'],
     };
   },
@@ -182,5 +190,5 @@ async function refusalOf(
   if (storage !== 'replicated' || able > 0) return undefined;
   const why = (await softwareObstacle(host)) ?? (await systemDiskObstacle(host));
   const refusal = 'no member can store the shared folders';
-  return why === undefined ? refusal : `${refusal}: ${view.self.name} ${why}`;
+  return why === undefined ? refusal : `${refusal}: ${view.self.name} ${sentenceOf(why)}`;
 }

@@ -13,6 +13,7 @@ import {
   stagingFolder,
   volumesFolder,
 } from '../../model/home.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { pendingSuffix } from '../../model/tasks.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
@@ -21,8 +22,8 @@ import { Waiting } from '../../reconcile/reconciler.ts';
 
 const parents = [homesFolder, projectsFolder];
 
-export const folderInUse = (what: string, fix: string) =>
-  new ServiceError('folder-in-use', `${what}, and the shared folders would hide it: ${fix}`, {
+export const folderInUse = (what: string, verb: 'move' | 'mount') =>
+  new ServiceError(newProblem('folder-in-use', { what, verb }), {
     isPermanent: true,
   });
 
@@ -43,7 +44,7 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
   if (settingsIn(view)?.move?.isReturn && (await listed(sharedFolder)).includes(stagingFolder))
     return [...others, ...folders];
   const [foreign] = [...others, ...folders.filter(path => !isIssued(path))];
-  if (foreign !== undefined) throw folderInUse(`${foreign} is not from this cluster`, 'move it elsewhere');
+  if (foreign !== undefined) throw folderInUse(`${foreign} is not from this cluster`, 'move');
   return folders;
 }
 
@@ -59,7 +60,7 @@ export async function whoUses(host: Host): Promise<string | undefined> {
   const [, pid] = /^\/proc\/(\d+)/.exec(stdout) ?? [];
   if (pid === undefined) return undefined;
   const owner = await host.run('ps', ['-o', 'user=', '-p', pid], { timeoutMs: commandTimeoutMs });
-  return `process ${pid} of ${owner.stdout.trim()} is using ${sharedFolder}: end it, or log out`;
+  return problemText('home-in-use', { pid, user: owner.stdout.trim() });
 }
 
 /** Call this while nothing is mounted. @throws Waiting while the files are in use; ServiceError */

@@ -2,10 +2,14 @@
 import { presentMount, type Space, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { volumeFolder } from '../../integrations/nfs/server.ts';
-import { type HomeSettings, service, settingsIn, sharedFolder, storageInUse } from '../../model/home.ts';
+import { type HomeSettings, service, settingsIn, storageInUse } from '../../model/home.ts';
+import { oneLine } from '../../model/one-line.ts';
 import { isServed, isServedHere } from '../../model/placement.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import { failedWith, faultOf, withProblems } from '../../model/report.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { statusIn } from '../../model/statuses.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -36,7 +40,7 @@ export class MountRole implements RoleGroup {
     this.#mover = new Mover(parts);
   }
 
-  follows = (report: ServiceReport) => report.status?.homesWanted !== undefined;
+  follows = (report: ServiceReport) => statusIn(report, 'mount').homesWanted !== undefined;
 
   restMs(): number {
     return this.#hasWarning || this.#awaitsHomes ? warningRestMs : mountRestMs;
@@ -56,10 +60,9 @@ export class MountRole implements RoleGroup {
     if (!settings) return [];
     const report = await this.#reconcile(host, view, settings).catch((error): Partial<ServiceReport> => {
       if (error instanceof Waiting) return { state: 'starting', step: 'mount', detail: error.message };
-      const { reason, message } = serviceErrorFrom(error);
-      return { state: 'failing', step: 'mount', reason, detail: message };
+      return { ...failedWith(error), step: 'mount' };
     });
-    this.#hasWarning = Boolean(report.reason);
+    this.#hasWarning = faultOf(report) !== undefined;
     // A cluster that has never shared anything has no such service.
     if (report.state === 'released' && !view.settings[service]) return [];
     return [{ ...readyReport(service, this.name), ...report, detail: oneLine(report.detail ?? '') }];
@@ -90,7 +93,7 @@ export class MountRole implements RoleGroup {
       isLocal || move ? [] : directoryHomes(view, homesWanted),
     );
     this.#awaitsHomes = homesWanted.length > 0;
-    const warning = problems.length > 0 && { reason: 'home-unsafe', detail: problems.join('; ') };
+
     if (move || moving) {
       const { failedMoves, ...progress } = moving ?? {
         state: 'starting',
@@ -98,8 +101,8 @@ export class MountRole implements RoleGroup {
       };
       return { ...progress, status: { storage, readyVersion: settingsVersion, movedVersion, failedMoves } };
     }
-    return {
-      state: isLocal && !warning ? 'released' : 'ready',
+    const report: Partial<ServiceReport> = {
+      state: isLocal && problems.length === 0 ? 'released' : 'ready',
       settingsVersion,
       status: {
         storage,
@@ -107,8 +110,8 @@ export class MountRole implements RoleGroup {
         ...(homesWanted.length > 0 && { homesWanted }),
       },
       ...space,
-      ...warning,
     };
+    return withProblems(report, ...problems);
   }
 
   async #beforeSwitch(
@@ -141,11 +144,12 @@ async function spaceOf(host: Host, view: ClusterView): Promise<Space> {
 }
 
 /** Describes the free space, rounded so that the report rarely changes. */
-function spaceReport(view: ClusterView, { freeBytes, usedBytes }: Space): { reason: string; detail: string } {
+function spaceReport(view: ClusterView, { freeBytes, usedBytes }: Space): Partial<ServiceReport> {
   const gib = (bytes: number) => Number((bytes / 2 ** 30).toPrecision(2));
   const percent = Math.floor((100 * usedBytes) / (usedBytes + freeBytes));
   if (!(percent >= warnPercent))
-    return { reason: '', detail: `${gib(freeBytes)} of ${gib(usedBytes + freeBytes)} GiB free` };
-  const fix = storageInUse(view) === 'replicated' ? ' ("clusterctl home usage" shows who has the most)' : '';
-  return { reason: 'home-full', detail: `${sharedFolder} is ${percent} % full: delete files${fix}` };
+    return { detail: `${gib(freeBytes)} of ${gib(usedBytes + freeBytes)} GiB free` };
+  return {
+    problems: [newProblem(storageInUse(view) === 'replicated' ? 'volume-full' : 'home-full', { percent })],
+  };
 }

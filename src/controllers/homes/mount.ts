@@ -19,7 +19,8 @@ import {
   storagePackages,
   volumesFolder,
 } from '../../model/home.ts';
-import { canStandbyServe, isServed, memberAt, whyNoCopy } from '../../model/placement.ts';
+import { isServed, whyNotServed } from '../../model/placement.ts';
+import { newProblem, sentenceOf, wordsOf } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { hasOwner } from '../../model/tags.ts';
 import type { Mountable } from '../../model/tasks.ts';
@@ -95,7 +96,7 @@ export async function mountableOf(
 ): Promise<Mountable> {
   if (isPath(storage)) {
     const problem = isUp ? undefined : await pathProblem(host, storage, sharedMark);
-    if (problem !== undefined) throw new ServiceError('home-unavailable', problem);
+    if (problem !== undefined) throw new ServiceError(newProblem('home-unavailable', { cause: problem }));
     return { what: storage, type: 'none', options: ['bind'] };
   }
   if (storage !== 'replicated') {
@@ -103,12 +104,7 @@ export async function mountableOf(
     return exportAt(storage);
   }
   for (const program of ['mount.nfs', 'conntrack']) await need(host, program, storagePackages.join(' '));
-  if (!isIpv4(view.self.ip))
-    throw new ServiceError(
-      'home-unavailable',
-      'replicated folders need an IPv4 address as "bind" in node.yaml',
-      { isPermanent: true },
-    );
+  if (!isIpv4(view.self.ip)) throw new ServiceError(newProblem('home-needs-ipv4'), { isPermanent: true });
   await prepareClient(host, view.self.id);
   if (!isUp && !isServed(view)) throw missingServer(view);
   return replicatedExport;
@@ -116,37 +112,12 @@ export async function mountableOf(
 
 /** Says why nobody serves the replicated storage. */
 export function missingServer(view: ClusterView): Error {
-  const { volume } = view.storage;
-  const server = memberAt(view, volume?.server);
-  if (!volume) {
-    const reasons = view.nodes.map(each => `${each.name} ${whyNoCopy(view, each) || 'can'}`);
-    return new Waiting(
-      'mount',
-      `waiting for a member that can store the shared folders: ${reasons.join('; ')}`,
-    );
-  }
-  if (server && isHere(server))
-    return new Waiting('mount', `waiting for ${server.name} to serve the shared folders`);
-  const heir = [volume.standby, ...volume.kept, ...volume.replaced]
-    .map(each => memberAt(view, each))
-    .find(each => each && isHere(each));
-  const rescue = heir
-    ? `run "clusterctl home use-copy ${heir.name}"`
-    : 'see "When a copy is lost" in docs/files.md';
-  const failure = (text: string) => new ServiceError('home-unavailable', text);
-  if (!server) return failure(`the server of the shared folders was removed: ${rescue}`);
-  const voters = view.nodes.filter(({ standing }) => standing === 'voter');
-  const problem = `programs that use ${sharedFolder} wait for ${server.name}, which is offline`;
-  if (heir && canStandbyServe(view) && 2 * voters.filter(isHere).length > voters.length)
-    return failure(`${problem}: ${heir.name} is about to take over`);
-  const why = volume.isStandbyCurrent ? '' : ', because it has the only current copy';
-  return failure(`${problem}: start it${why}. If it is lost, ${rescue}`);
+  const outage = whyNotServed(view) ?? newProblem('home-silent');
+  const isWaiting = outage.code === 'home-nowhere' || outage.code === 'home-starting';
+  if (isWaiting) return new Waiting('mount', wordsOf(outage).text);
+  return new ServiceError(newProblem('home-unavailable', { cause: sentenceOf(outage) }));
 }
 
-/**
- * Only the agent knows who serves the replicated storage, so that one is not mounted at boot. Nor is any other if somebody sits at the
- * machine, because systemd allows no login before that.
- */
 function unitFor(mountable: Mountable, isAttended: boolean): string {
   const { what, type, options } = mountable;
   return `${confMark}
@@ -168,7 +139,7 @@ ${mountable === replicatedExport || isAttended ? '' : '\n[Install]\nWantedBy=rem
 async function refuseForeignMount(host: Host): Promise<void> {
   const unit = await textOf(host, homeMountUnit);
   if (!unit?.startsWith(confMark) && (unit !== undefined || (await presentMount(host))))
-    throw folderInUse(`${sharedFolder} is a file system of this machine`, 'mount it elsewhere');
+    throw folderInUse(`${sharedFolder} is a file system of this machine`, 'mount');
 }
 
 /** @throws Waiting, ServiceError if this member could not switch to `storage` now */
@@ -233,11 +204,7 @@ async function startMount(host: Host, view: ClusterView, memory: MountMemory): P
       await host.writeFile(volumesFolder, 'The shared folders are not mounted.\n', { mode: 0o600 });
     await systemctl(host, 'start', homeUnit);
     // systemd also reports success for an attempt that it has ended after the timeout.
-    if (!(await isMounted(host)))
-      throw new ServiceError(
-        'home-unavailable',
-        `${sharedFolder} was not mounted: see "journalctl -u ${homeUnit}"`,
-      );
+    if (!(await isMounted(host))) throw new ServiceError(newProblem('home-not-mounted'));
     memory.failure = undefined;
     memory.quietAttempts = 0;
     memory.probedCopy = view.storage.volume?.server.id;
@@ -259,7 +226,7 @@ async function isLoaded(host: Host): Promise<boolean> {
 /** @throws ServiceError if the program is not installed */
 async function need(host: Host, program: string, name: string): Promise<void> {
   if ((await host.which(program)) === undefined)
-    throw new ServiceError('program-missing', `${program} is not installed: run "apt-get install ${name}"`, {
+    throw new ServiceError(newProblem('program-missing', { program, packages: name }), {
       isPermanent: true,
     });
 }

@@ -4,8 +4,10 @@ import { Backoff } from '../../host/backoff.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { Task } from '../../host/tasks.ts';
-import { formerFolder, mountReport, service, settingsIn } from '../../model/home.ts';
+import { formerFolder, mountReport, mountStatus, service, settingsIn } from '../../model/home.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { faultOf } from '../../model/report.ts';
 import { type InputOf, type OutputOf, pendingSuffix } from '../../model/tasks.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -43,8 +45,8 @@ export async function stopEarlierMove(host: Host, view: ClusterView): Promise<vo
 /** A member that has only just gone may still be moving files, or have the old storage mounted. */
 const mayBeWorking = ({ awayMs }: ViewNode) => awayMs < 120_000;
 
-type Progress = Pick<ServiceReport, 'state' | 'reason' | 'detail'> & { readonly failedMoves?: number };
-const busy = (detail: string): Progress => ({ state: 'starting', reason: '', detail });
+type Progress = Pick<ServiceReport, 'state' | 'problems' | 'detail'> & { readonly failedMoves?: number };
+const busy = (detail: string): Progress => ({ state: 'starting', detail });
 
 export class Mover {
   readonly #parts: Pick<Context, 'counterparts' | 'record'>;
@@ -73,15 +75,14 @@ export class Mover {
     if (next === source && status?.state === 'failed' && !this.#retries.tryNow(view.nowMs))
       return {
         state: 'ready',
-        reason: 'move-failed',
-        detail: `cannot move the files yet: ${status.text}`,
+        problems: [newProblem('move-failed', { cause: status.text })],
+        detail: '',
         failedMoves: attempt,
       };
     const isSwitching =
       move &&
       view.nodes.some(
-        each =>
-          mayBeWorking(each) && each.id !== view.self.id && mountReport(each)?.status?.storage !== storage,
+        each => mayBeWorking(each) && each.id !== view.self.id && mountStatus(each).storage !== storage,
       );
     if (isSwitching || !(await this.#hasTurn(view, folder !== undefined)))
       return busy('waiting to move files');
@@ -102,7 +103,7 @@ export class Mover {
       // One that keeps failing must not hold up the others.
       earlier.map(
         each =>
-          mountReport(each)?.reason !== 'move-failed' &&
+          faultOf(mountReport(each)) !== 'move-failed' &&
           this.#parts.counterparts.ask(each, 'home.hasFilesToMove', null),
       ),
     );
@@ -113,11 +114,8 @@ export class Mover {
     const both =
       conflicts === 0 ? '' : ` ${conflicts} files had another version, which is now NAME.conflict-N.`;
     const left = skipped.map(({ area, entries, cause }) => `${entries} in ${area} (${cause})`).join(', ');
-    const originals =
-      left === ''
-        ? `The originals are in ${keptIn}, and can be deleted.`
-        : `The originals are in ${keptIn}. Keep them, because some entries are only there: ${left}.`;
-    const message = `${self.name} has moved files into /cluster.${both} ${originals}`;
+    const args = { member: self.name, conflicts: both && `.${both.slice(0, -1)}`, folder: keptIn };
+    const message = `${left === '' ? problemText('files-moved', args) : problemText('files-partly-moved', { ...args, entries: left })}.`;
     await this.#parts.record([
       { key: `moved ${self.name} ${source}`, event: 'home.moved', message, fields: {} },
     ]);

@@ -8,6 +8,8 @@ import { exportedFolder, volumeFolder, volumeUnit } from '../../integrations/nfs
 import { type HomeUsage, probeFolder, volumesFolder } from '../../model/home.ts';
 import { tenantsIn } from '../../model/namespaces.ts';
 import { capacityGib } from '../../model/placement.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { InputOf, WantedFolder } from '../../model/tasks.ts';
 import { noUsers, quotaBytes, settingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -58,7 +60,7 @@ export class Quotas {
   #applied = '';
 
   /** Sets the limits on the server. Resolves with a message for each problem. */
-  async keep(host: Host, view: ClusterView, limits: Limits): Promise<readonly string[]> {
+  async keep(host: Host, view: ClusterView, limits: Limits): Promise<readonly Problem[]> {
     // Another server may have set other limits since this one last served.
     const inputs = JSON.stringify([limits, view.storage.version, this.#attempt]);
     const id = createHash('sha256').update(inputs).digest('hex');
@@ -71,7 +73,7 @@ export class Quotas {
     const { state, text } = await look();
     if (state === 'done') this.#applied = id;
     if (state === 'failed' && this.#retries.tryNow(view.nowMs)) this.#attempt += 1;
-    return state === 'done' ? [] : [`the quotas are not set yet: ${text}`];
+    return state === 'done' ? [] : [newProblem('quotas-unset', { cause: text })];
   }
 }
 

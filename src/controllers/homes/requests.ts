@@ -13,6 +13,7 @@ import { exportedFolder, volumeUnit } from '../../integrations/nfs/server.ts';
 import { surveyBudgetS, surveyTimeoutS } from '../../model/file-plan.ts';
 import { type HomeUsage, isPath, projectsFolder, sharedFolder, storageInUse } from '../../model/home.ts';
 import { isServedHere, placeOn } from '../../model/placement.ts';
+import { sentenceOf } from '../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../model/requests.ts';
 import { everyCopyOf } from '../../model/state/storage.ts';
 import type { OutputOf } from '../../model/tasks.ts';
@@ -72,7 +73,8 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
     },
     async 'home.checkDisk'(host, { path }) {
       const obstacle = await softwareObstacle(host);
-      if (obstacle !== undefined) throw new Error(`that member can have no copy, because it ${obstacle}`);
+      if (obstacle !== undefined)
+        throw new Error(`that member can have no copy, because it ${sentenceOf(obstacle)}`);
       return { disk: await checkDisk(host, path, await neededBytes()) };
     },
     async 'home.checkCopy'(host, { id }) {

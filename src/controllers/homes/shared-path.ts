@@ -6,6 +6,7 @@ import { homeAnswerTimeoutMs } from '../../host/limits.ts';
 import { entriesAt } from '../../host/owners.ts';
 import { isHere } from '../../model/drains.ts';
 import { sharedMark } from '../../model/home.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
@@ -18,13 +19,12 @@ export async function pathProblem(host: Host, path: string, mark?: string): Prom
   const entries = await entriesAt(host, [...folders, ...(mark ? [`${path}/${mark}`] : [])]);
   for (const folder of folders) {
     const entry = entries.get(folder);
-    if (!entry) return `${folder} does not exist: mount the file system`;
-    if (entry.isLink) return `${folder} is a symbolic link: use the path that it leads to`;
-    if (entry.uid !== 0 || (entry.mode & 0o022) !== 0)
-      return `users can change ${folder}: give it to root, with mode 755`;
+    if (!entry) return problemText('path-missing', { path: folder });
+    if (entry.isLink) return problemText('path-is-link', { path: folder });
+    if (entry.uid !== 0 || (entry.mode & 0o022) !== 0) return problemText('path-open', { path: folder });
   }
   return mark && entries.get(`${path}/${mark}`)?.uid !== 0
-    ? `${path} is not the folder that the other members have: mount the shared file system there`
+    ? problemText('path-not-shared', { path })
     : undefined;
 }
 

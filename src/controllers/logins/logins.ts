@@ -7,7 +7,7 @@ import type { Host } from '../../host/host.ts';
 import { releaseScratch, scratchOf } from '../../host/scratch.ts';
 import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
-import { hasCondition } from '../../model/report.ts';
+import { faultOf, hasCondition } from '../../model/report.ts';
 import { hasOwner } from '../../model/tags.ts';
 import { settingsIn } from '../../model/users.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
@@ -102,16 +102,16 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders, con
         present.length < users.length &&
         !own.reports.some(each => each.service === 'users' && each.state === 'failing');
       const steps = [
-        { problem: 'scratch space', warns: true, run: () => scratch.keep(host, present, view.nowMs) },
+        { what: 'scratch space', warns: 'logins-upkeep', run: () => scratch.keep(host, present, view.nowMs) },
         {
-          problem: 'logins are not limited',
-          warns: true,
+          what: 'logins are not limited',
+          warns: 'logins-upkeep',
           run: async () => keepLimits(host, view, own, await guestsOn(host, own)),
         },
-        { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
+        { what: 'logins may fail', warns: 'logins-upkeep', run: () => checkRoom(host) },
       ] as const;
       const report = await maintain(steps, host, view, readyReport(service, 'machine'));
-      if (report.reason !== '') return [report];
+      if (faultOf(report) !== undefined) return [report];
       return isWaiting ? [{ ...report, state: 'starting', detail: 'waiting for the new accounts' }] : [];
     },
   };

@@ -4,6 +4,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import type { Space } from '../../host/space.ts';
 import { runUnconfined } from '../../host/systemd.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { jobScratchShare, scratchFolder } from '../../model/scratch.ts';
 import { sizeText } from '../../model/text.ts';
 
@@ -116,9 +117,11 @@ export async function keepLimitsOn(host: Host, loop: string, volume: Volume): Pr
   const namedBytes = wanted.reduce((sum, { id, usedBytes }) => sum + (names.has(id) ? usedBytes : 0), 0);
   const restBytes = volume.bytes - volume.roomBytes - namedBytes;
   if (restBytes > largest.usedBytes && wanted.some(({ id }) => !names.has(id)))
-    return `a user has filled it with subvolumes: "btrfs subvolume list ${scratchFolder}" shows whose folder has them`;
-  const name = names.get(largest.id);
-  return `${name} has filled ${scratchFolder}/${name} with ${sizeText(largest.usedBytes)}: delete files there`;
+    return problemText('scratch-subvolumes');
+  return problemText('scratch-filled', {
+    name: names.get(largest.id) ?? '',
+    size: sizeText(largest.usedBytes),
+  });
 }
 
 export const isNearlyFull = ({ bytes, roomBytes }: Volume) => roomBytes < 0.05 * bytes;

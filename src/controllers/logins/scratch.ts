@@ -10,6 +10,7 @@ import { mountedVolume, type Scratch, scratchOf } from '../../host/scratch.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { Task } from '../../host/tasks.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { loginTmpName, scratchFolder, scratchReadyFile } from '../../model/scratch.ts';
 import type { InputOf } from '../../model/tasks.ts';
 import type { User } from '../../model/users.ts';
@@ -100,7 +101,7 @@ export class ScratchFolders {
     await keepProfile(host, users.length > 0);
     if (foreign.length > 0)
       throw new Error(
-        `${foreign.map(({ name }) => folderOf(name)).join(', ')} belongs to somebody else: move it away`,
+        problemText('scratch-foreign', { paths: foreign.map(({ name }) => folderOf(name)).join(', ') }),
       );
     if (shortage !== undefined) throw new Error(shortage);
   }

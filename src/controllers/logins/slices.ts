@@ -8,6 +8,7 @@ import { hasDesktop, keepUnits, systemctl } from '../../host/systemd.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
 import { type Shares, sharesOf } from '../../model/division.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { hasOwner } from '../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 
@@ -119,8 +120,7 @@ export async function usedMib(
 export async function checkRoom(host: Host): Promise<void> {
   const mib = await usedMib(host, undefined, /^shmem (\d+)/gm);
   const limitMib = await presentLimitMib(host);
-  if (mib > 0.7 * limitMib)
-    throw new Error('files take most of their memory: delete large files in /tmp and /dev/shm');
+  if (mib > 0.7 * limitMib) throw new Error(problemText('login-memory-in-files'));
 }
 
 const presentLimitMib = async (host: Host) =>
@@ -141,9 +141,7 @@ async function keepServerLimits(host: Host, { logins: { memoryMib: mib } }: Shar
   await removeOwnerLimits(host);
   const eachMib = mib - roomForOthers(mib);
   if (mib < (await presentLimitMib(host)) && (await usedMib(host)) > eachMib)
-    throw new Error(
-      `they already use more than their ${mib} MiB: end their programs, or run "clusterctl member share set --login-memory SIZE"`,
-    );
+    throw new Error(problemText('login-memory-exceeded', { mib }));
   const hasChanged = await keepUnits(host, {
     [files.all]: `${confMark}\n[Slice]\nMemoryMax=${mib}M\nMemorySwapMax=0\nCPUWeight=10\nIOWeight=10\n`,
     [files.each]: `${confMark}\n[Slice]\nMemoryMax=${eachMib}M\n${hidesGpus ? noGpus : ''}`,
@@ -171,9 +169,7 @@ export async function keepLimits(
   if (hasOwner(own)) await keepOwnerLimits(host, shares, guests);
   else if (isGraphical && own.tags.kind !== 'server') {
     await removeLimits(host);
-    throw new Error(
-      `the machine has a desktop: run "clusterctl member tag ${own.name} kind=workstation", or use kind=laptop or kind=server`,
-    );
+    throw new Error(problemText('desktop-untagged', { member: own.name }));
   } else
     await keepServerLimits(host, shares, !isGraphical && (await gpusOf(host).cards(view.nowMs)).length > 0);
   const canLimit = (await textOrEmpty(host, '/sys/fs/cgroup/cgroup.controllers')).includes('memory');
@@ -182,5 +178,5 @@ export async function keepLimits(
     (await host.which('sshd')) &&
     !(await textOrEmpty(host, '/etc/pam.d/common-session')).includes('pam_systemd')
   )
-    throw new Error('run "clusterctl package add libpam-systemd"');
+    throw new Error(problemText('pam-systemd-missing'));
 }

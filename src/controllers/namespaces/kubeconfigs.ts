@@ -6,10 +6,11 @@ import { apiPort } from '../../integrations/k3s/names.ts';
 import { coordinatorOf } from '../../integrations/k3s/view.ts';
 import { isShared, storageInUse } from '../../model/home.ts';
 import { kubeconfigOf, ownersFix } from '../../model/kubeconfig.ts';
-import { apiIp, keeperReport, service, tenantsIn } from '../../model/namespaces.ts';
+import { apiIp, keeperStatus, service, tenantsIn } from '../../model/namespaces.ts';
+import { oneLine } from '../../model/one-line.ts';
 import { runningOperations } from '../../model/operations.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import { settingsIn, type User } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -40,7 +41,7 @@ export class Kubeconfigs implements RoleGroup {
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const keeper = coordinatorOf(view)?.member;
-    const { credentialsId, kubernetesVersion } = (keeper && keeperReport(keeper)?.status) ?? {};
+    const { credentialsId, kubernetesVersion } = keeperStatus(keeper);
     // One member is enough for a home that all of them see.
     const users = (settingsIn(view)?.users ?? []).filter(
       ({ home }) => keeper?.id === view.self.id || storageInUse(view) === 'none' || !isShared(home),

@@ -9,8 +9,11 @@ import { Namespaces } from '../../integrations/k3s/tenants/namespaces.ts';
 import { coordinatorOf, readyServers } from '../../integrations/k3s/view.ts';
 import { reportListMax } from '../../model/limits.ts';
 import { apiIp, service, tenantsIn } from '../../model/namespaces.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { sentenceOf } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import { failedWith, withProblems } from '../../model/report.ts';
+import type { StatusOfKind } from '../../model/statuses.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -63,7 +66,7 @@ class Keeper implements RoleGroup {
   #namespaces: Namespaces | undefined;
   /** For each problem, the version of the users' settings with which it began. */
   #problemsSince: ReadonlyMap<string, number> = new Map();
-  #status: NonNullable<ServiceReport['status']> = {};
+  #status: StatusOfKind<'namespaces'> = {};
 
   constructor(objects: Objects) {
     this.#objects = objects;
@@ -92,7 +95,9 @@ class Keeper implements RoleGroup {
       if (lacking && problems.length === 0)
         throw new Waiting('tokens', `waiting for the token of ${lacking.name}`);
       const version = view.settings.users?.version ?? 0;
-      this.#problemsSince = new Map(problems.map(each => [each, this.#problemsSince.get(each) ?? version]));
+      this.#problemsSince = new Map(
+        problems.map(sentenceOf).map(each => [each, this.#problemsSince.get(each) ?? version]),
+      );
       // The command that has caused a problem must not report success, but later commands must not wait for it.
       const isUnfinished = [...this.#problemsSince.values()].includes(version);
       this.#status = {
@@ -100,14 +105,12 @@ class Keeper implements RoleGroup {
         credentialsId: createHash('sha256').update(JSON.stringify(credentials)).digest('hex').slice(0, 16),
         addresses: await this.#metricsServers(),
       };
-      const detail = oneLine(problems.join('; '));
-      return [{ ...report, status: this.#status, detail, reason: detail && 'namespace-incomplete' }];
+      return [withProblems({ ...report, status: this.#status }, ...problems)];
     } catch (error) {
       const unfinished = { ...report, status: { kubernetesVersion: 0, ...this.#status } };
       if (error instanceof Waiting)
         return [{ ...unfinished, state: 'starting', step: error.part, detail: oneLine(error.detail) }];
-      const { reason, message } = serviceErrorFrom(error);
-      return [{ ...unfinished, state: 'failing', step: 'apply', reason, detail: oneLine(message) }];
+      return [{ ...unfinished, ...failedWith(error), step: 'apply' }];
     }
   }
 

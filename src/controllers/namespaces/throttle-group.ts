@@ -7,8 +7,10 @@ import { files, roles, throttlePort } from '../../integrations/k3s/names.ts';
 import { Throttle } from '../../integrations/k3s/tenants/throttle.ts';
 import { ownRole } from '../../integrations/k3s/view.ts';
 import { service } from '../../model/namespaces.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { withProblems } from '../../model/report.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
@@ -29,8 +31,9 @@ export class ThrottleGroup implements RoleGroup {
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const problem = await this.#keep(host, view).then(() => this.#throttle.takeProblem(), messageOf);
     if (problem === undefined) return [];
-    const detail = oneLine(`one user could fill the datastore of Kubernetes: ${problem}`);
-    return [{ ...readyReport(service, this.name), reason: 'writes-unlimited', detail }];
+    return [
+      withProblems(readyReport(service, this.name), newProblem('writes-unlimited', { cause: problem })),
+    ];
   }
 
   async #keep(host: Host, view: ClusterView): Promise<void> {

@@ -1,52 +1,99 @@
 // Decides when the health of the cluster is worth a message. Pure.
-import type { DescribedProblem, ProblemCode } from '../../model/problems.ts';
+import { catalogue, type ProblemCode } from '../../model/problems/catalogue.ts';
+import { away } from '../../model/problems/causes.ts';
+import { type Finding, isAlarm } from '../../model/problems/finding.ts';
+import {
+  adviceOn,
+  checkOf,
+  consequencesOf,
+  findingText,
+  subjectOf,
+  textsOf,
+} from '../../model/problems/words.ts';
+import { someOf } from '../../model/text.ts';
 
-/** A problem must last this long, and be gone for as long. Most problems repair themselves sooner. */
+/** An alarm must last this long, and be gone for as long. Most problems repair themselves sooner. */
 const lastingMs = 60_000;
-/** The same for a role that is starting, and for everything during a planned reboot. */
-const patientMs = 15 * 60_000;
+/** A message waits at most this long for a failover, whose outcome belongs into it. */
+const failoverWaitMs = 180_000;
+/** The end of the last problem waits at most this long for the cluster to become healthy. */
+const settleWaitMs = 600_000;
+/** Further members with a problem in the same check are only named. */
+const textsMax = 5;
+/** Enough to recognise a problem when it is resolved. */
+const savedLengthMax = 150;
+
+/** The problems that the lab has heard of: the beginning of each text, by its key. */
+export type Announced = Readonly<Record<string, string>>;
 
 export interface Situation {
-  readonly problems: readonly DescribedProblem[];
-  /** The problems that the lab has heard of. */
-  readonly announced: readonly string[];
-  readonly isRebooting: boolean;
+  readonly findings: readonly Finding[];
+  readonly announced: Announced;
   readonly nowMs: number;
 }
 
 export interface Alert {
-  readonly announced: readonly string[];
-  /** Absent if only some of the problems have ended. */
-  readonly message?: { readonly event: 'attention' | 'healthy'; readonly text: string };
+  readonly added: Announced;
+  /** The keys of the problems that have ended. */
+  readonly ended: readonly string[];
+  readonly message: { readonly event: 'attention' | 'resolved' | 'healthy'; readonly text: string };
 }
 
-/** A drain is somebody's decision, or has a cause that is a problem of its own. */
-const unannounced: readonly ProblemCode[] = ['member-drained', 'operation-running'];
-/** Further members with a problem in the same check are only named. */
-const textsMax = 5;
-
-/** A member stays one problem while it turns from suspect to dead, and so does a role that keeps restarting. */
+/** A member stays one problem while it turns from suspect to dead. */
 const sameAs: Partial<Record<ProblemCode, ProblemCode>> = {
   'member-suspect': 'member-dead',
   'member-left': 'member-dead',
-  'role-starting': 'role-failing',
 };
+const failovers: readonly ProblemCode[] = ['home-failing-over', 'slurm-down'];
+const silences: readonly ProblemCode[] = [...away, 'laptop-away', 'no-reports'];
 
-/** A mild problem that lasts must not hide a worse one. */
-const keyOf = ({ check, member, code, args }: DescribedProblem) =>
-  [
-    check,
-    member,
-    sameAs[code] ?? code,
-    ...('role' in args ? [args.role] : []),
-    ...('name' in args ? [args.name] : []),
-  ].join(':');
+/** A role that keeps restarting stays one problem, whatever its last error was. But a mild problem that lasts must not hide a worse one. */
+function keyOf(finding: Finding): string {
+  const { code, member, role, isFailing } = finding;
+  const isDown = isFailing || code === 'role-starting';
+  if (isDown) return `${member}:${checkOf(finding)}:${role} failing`;
+  return `${subjectOf(finding)}:${checkOf(finding)}:${sameAs[code] ?? code}`;
+}
 
-function lineOf([check, all]: readonly [string, readonly DescribedProblem[]]): string {
-  const others = all.slice(textsMax).map(({ member }) => member);
-  const texts = all.slice(0, textsMax).map(({ text }) => text);
-  if (others.length > 0) texts.push(`also ${others.join(', ')}`);
-  return `${check}: ${texts.join('; ')}. ${all[0]?.fix}`.trim();
+/** A consequence is news only if it needs a fix of its own. */
+function isNews(finding: Finding): boolean {
+  const { isQuiet, keepsFix } = catalogue[finding.code];
+  return isAlarm(finding) && !isQuiet && (!finding.cause || keepsFix === true);
+}
+
+/** A problem has not ended just because another one explains it now, or because its member says nothing. */
+const mayLast = (key: string, findings: readonly Finding[]) =>
+  findings.some(
+    each => keyOf(each) === key || (silences.includes(each.code) && key.startsWith(`${each.member}:`)),
+  );
+
+function linesOf(
+  [check, causes]: readonly [string, readonly Finding[]],
+  all: readonly Finding[],
+): readonly string[] {
+  const others = causes.slice(textsMax).map(({ member }) => member);
+  const texts = [
+    ...textsOf(causes.slice(0, textsMax)),
+    ...(others.length > 0 ? [`also ${others.join(', ')}`] : []),
+  ];
+  const consequences = causes.flatMap(each => consequencesOf(each, all));
+  const advice = new Set([...causes.slice(0, 1), ...consequences].map(adviceOn));
+  return [
+    `${check}: ${texts.join('; ')}.`,
+    ...textsOf(consequences)
+      .slice(0, 2 * textsMax)
+      .map(text => `- ${text}`),
+    ...advice,
+  ].filter(Boolean);
+}
+
+const beginningOf = (text: string) =>
+  text.length > savedLengthMax ? `${text.slice(0, savedLengthMax)}...` : text;
+
+function attentionText(fresh: readonly Finding[], all: readonly Finding[]): string {
+  const causes = fresh.filter(({ cause }) => !cause || !fresh.includes(cause));
+  const lines = [...Map.groupBy(causes, checkOf)].flatMap(group => linesOf(group, all));
+  return ['The cluster needs attention.', ...lines].join('\n');
 }
 
 export class Alerts {
@@ -54,31 +101,38 @@ export class Alerts {
   #changedAtMs = new Map<string, number>();
 
   /** Returns what to send and to remember; undefined if nothing has changed for long enough. */
-  next({ problems, announced, isRebooting, nowMs }: Situation): Alert | undefined {
-    const worthy = problems.filter(
-      ({ code, check, state }) => !unannounced.includes(code) && check !== 'notify' && state !== 'running',
-    );
-    const present = new Map(worthy.map(each => [keyOf(each), each]));
-    const changed = new Set(present.keys()).symmetricDifference(new Set(announced));
-    const changeOf = (key: string) => `${present.has(key) ? 'new' : 'gone'} ${key}`;
-    const sinceMs = (key: string) => this.#changedAtMs.get(changeOf(key)) ?? nowMs;
-    this.#changedAtMs = new Map([...changed].map(key => [changeOf(key), sinceMs(key)]));
-    const isExpected = (key: string) =>
-      present.has(key) && (isRebooting || present.get(key)?.state === 'starting');
-    const due = [...changed].filter(key => nowMs - sinceMs(key) >= (isExpected(key) ? patientMs : lastingMs));
-    const left = announced.filter(key => !due.includes(key));
-    if (due.some(key => present.has(key))) {
-      const fresh = Map.groupBy(
-        worthy.filter(each => changed.has(keyOf(each))),
-        ({ check }) => check,
-      );
-      const text = ['The cluster needs attention.', ...[...fresh].map(lineOf)].join('\n');
-      return { announced: [...new Set([...left, ...present.keys()])], message: { event: 'attention', text } };
+  next({ findings, announced, nowMs }: Situation): Alert | undefined {
+    const fresh = findings.filter(each => isNews(each) && !Object.hasOwn(announced, keyOf(each)));
+    const gone = Object.keys(announced).filter(key => !mayLast(key, findings));
+    const changes = [...fresh.map(each => `new ${keyOf(each)}`), ...gone.map(key => `gone ${key}`)];
+    this.#changedAtMs = new Map(changes.map(each => [each, this.#changedAtMs.get(each) ?? nowMs]));
+    const ageMs = (change: string) => nowMs - (this.#changedAtMs.get(change) ?? nowMs);
+    const ended = gone.filter(key => ageMs(`gone ${key}`) >= lastingMs);
+    const endedTexts = ended.map(key => announced[key] ?? key);
+    const resolved = `Resolved: ${someOf(endedTexts, { shownMax: textsMax, separator: '; ' })}.`;
+
+    const isFailingOver = (finding: Finding) =>
+      finding.code !== 'quorum-lost' &&
+      findings.some(({ cause, code }) => cause === finding && failovers.includes(code));
+    const isDue = (finding: Finding) =>
+      ageMs(`new ${keyOf(finding)}`) >= (isFailingOver(finding) ? failoverWaitMs : lastingMs);
+    if (fresh.some(isDue)) {
+      const added = Object.fromEntries(fresh.map(each => [keyOf(each), beginningOf(findingText(each))]));
+      const text = [attentionText(fresh, findings), ...(ended.length > 0 ? [resolved] : [])].join('\n');
+      return { added, ended, message: { event: 'attention', text } };
     }
-    if (due.length === 0 || (left.length === 0 && present.size > 0)) return undefined;
-    return {
-      announced: left,
-      ...(left.length === 0 && { message: { event: 'healthy', text: 'The cluster is healthy again.' } }),
-    };
+
+    // Changes that are under way go into the same message.
+    if (ended.length === 0 || ended.length < changes.length) return undefined;
+    const ending = (event: 'resolved' | 'healthy', text: string): Alert => ({
+      added: {},
+      ended,
+      message: { event, text },
+    });
+    const othersRemain = ended.length < Object.keys(announced).length || findings.some(isAlarm);
+    if (othersRemain) return ending('resolved', `${resolved} Other problems remain.`);
+    if (findings.every(({ severity }) => severity === 'notice'))
+      return ending('healthy', `The cluster is healthy again. ${resolved}`);
+    return ended.some(key => ageMs(`gone ${key}`) >= settleWaitMs) ? ending('resolved', resolved) : undefined;
   }
 }

@@ -3,16 +3,26 @@ import { Backoff } from '../../host/backoff.ts';
 import { keepFiles } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { files, folders } from '../../integrations/slurm/names.ts';
-import { isHere } from '../../model/drains.ts';
-import { formatIn, secretName, service, settingsFrom } from '../../model/notify.ts';
-import { rebootsIn, stepOf } from '../../model/operations.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import {
+  formatIn,
+  hasHeartbeat,
+  heartbeatSecret,
+  secretName,
+  service,
+  settingsFrom,
+} from '../../model/notify.ts';
+import { oneLine } from '../../model/one-line.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
+import { messageOf } from '../../model/service-error.ts';
 import { someOf } from '../../model/text.ts';
 import { type ClusterView, secretText } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
-import { Alerts } from './alerts.ts';
+import { heartbeatGroup, sendHeartbeat } from './heartbeat.ts';
+import type { SpeakerParts } from './speaker.ts';
+import { Speaker } from './speaker.ts';
 import type { Message } from './webhook.ts';
 import { formatOf, post } from './webhook.ts';
 
@@ -23,33 +33,64 @@ const settings: SettingsValidator = {
   async validate(_host, view, wanted) {
     const after = settingsFrom(wanted);
     if ('refused' in after) return after;
-    const { webhook, format = webhook ? formatOf(new URL(webhook)) : 'off' } = after;
-    const address = format === 'off' ? '' : (webhook ?? secretText(view, secretName));
-    const isSame = format === formatIn(view) && address === secretText(view, secretName);
-    const change =
-      format === 'off'
-        ? 'send no notifications'
-        : `send notifications to ${URL.parse(address)?.host ?? 'the webhook of "clusterctl cluster notify set"'} as ${format}`;
+    const {
+      webhook,
+      heartbeatUrl,
+      heartbeat = false,
+      format = webhook ? formatOf(new URL(webhook)) : 'off',
+    } = after;
+    const pings =
+      heartbeat &&
+      `ping ${hostOf(heartbeatUrl ?? secretText(view, heartbeatSecret))} while the cluster has a leader`;
+    const sends =
+      format !== 'off' &&
+      `send notifications to ${hostOf(webhook ?? secretText(view, secretName))} as ${format}`;
+    const parts = [
+      {
+        name: secretName,
+        what: 'webhook',
+        given: webhook,
+        change: sends,
+        otherwise: 'send no notifications',
+        isSame: format === formatIn(view),
+      },
+      {
+        name: heartbeatSecret,
+        what: 'heartbeat',
+        given: heartbeatUrl,
+        change: pings,
+        otherwise: 'send no heartbeat',
+        isSame: heartbeat === hasHeartbeat(view),
+      },
+    ].map(part => {
+      const before = secretText(view, part.name);
+      return { ...part, before, address: part.change ? (part.given ?? before) : '' };
+    });
+    const replaced = parts.filter(({ address, before }) => address !== before);
     return {
-      settings: { format },
-      secrets: address === secretText(view, secretName) ? {} : { [secretName]: address },
-      disruptions:
-        format === 'off' && secretText(view, secretName) !== '' ? ['forget the address of the webhook'] : [],
-      changes: isSame ? [] : [change],
+      settings: { format, ...(heartbeat && { heartbeat }) },
+      secrets: Object.fromEntries(replaced.map(({ name, address }) => [name, address])),
+      disruptions: replaced
+        .filter(({ address }) => address === '')
+        .map(({ what }) => `forget the address of the ${what}`),
+      changes: parts
+        .filter(each => !each.isSame || replaced.includes(each))
+        .map(each => each.change || each.otherwise),
     };
   },
 };
 
-const missingText = 'no webhook is set: run "clusterctl cluster notify set"';
+/** A restored configuration may have no address yet. */
+const hostOf = (address: string) => URL.parse(address)?.host ?? 'the address that is set later';
 
 async function send(host: Host, view: ClusterView, message: Omit<Message, 'cluster'>): Promise<void> {
   const format = formatIn(view);
   const address = secretText(view, secretName);
-  if (format === 'off' || address === '') throw new Error(missingText);
+  if (format === 'off' || address === '') throw new Error(problemText('webhook-missing'));
   await post(host, address, format, { cluster: view.clusterName, ...message });
 }
 
-type Parts = Pick<Context, 'view' | 'problems' | 'leader' | 'record'>;
+type Parts = SpeakerParts & Pick<Context, 'view'>;
 
 export function notificationsController(parts: Parts) {
   return {
@@ -58,15 +99,16 @@ export function notificationsController(parts: Parts) {
     requests: {
       'notify.test': async host =>
         send(host, await parts.view(), { event: 'test', text: 'Notifications work.' }),
+      'notify.testHeartbeat': async host => sendHeartbeat(host, await parts.view()),
     },
-    roleGroups: [sendingGroup(parts)],
+    roleGroups: [sendingGroup(parts), heartbeatGroup(parts)],
   } satisfies Controller;
 }
 
 function sendingGroup(parts: Parts): RoleGroup {
-  const sendHealth = healthSender(parts);
+  const speaker = new Speaker(parts, send);
   const retries = new Backoff(10_000, 300_000);
-  let failed: { readonly detail: string; readonly version: number } | undefined;
+  let failed: { readonly problem: Problem; readonly version: number } | undefined;
   return {
     name: 'webhook',
     async pass(host, view) {
@@ -77,47 +119,16 @@ function sendingGroup(parts: Parts): RoleGroup {
         await keepFiles(host, { [files.hasWebhook]: isOn ? '' : undefined });
       if (!isOn) return [];
       if (failed?.version !== version || retries.tryNow(view.nowMs))
-        failed = await sendHealth(host, view)
+        failed = await speaker
+          .speak(host, view)
           .then(() => sendMail(host, view))
           .then(
             () => undefined,
-            error => ({ detail: oneLine(messageOf(error)), version }),
+            error => ({ problem: newProblem('not-sent', { cause: messageOf(error) }), version }),
           );
-      const detail = secretText(view, secretName) !== '' ? failed?.detail : missingText;
-      return detail ? [{ ...readyReport(service, 'webhook'), reason: 'not-sent', detail }] : [];
+      const problem = secretText(view, secretName) === '' ? newProblem('webhook-missing') : failed?.problem;
+      return problem ? [{ ...readyReport(service, 'webhook'), problems: [problem] }] : [];
     },
-  };
-}
-
-/** The leader speaks for the cluster. Without a leader, the first voter that is left does. What was said is in the cluster state. */
-function healthSender({ problems, leader, record }: Parts) {
-  let alerts = new Alerts();
-  /** What this member has announced, while that is not in the cluster state yet. */
-  let unsaved: readonly string[] | undefined;
-  const save = async () => {
-    if (!unsaved || (await leader()) === '') return;
-    const fields = Object.fromEntries(unsaved.map(key => [key, 1]));
-    if (await record([{ key: 'announced', event: '', message: unsaved.join(' '), fields }]))
-      unsaved = undefined;
-  };
-  return async (host: Host, view: ClusterView) => {
-    await save();
-    const speaker =
-      (await leader()) || view.nodes.find(each => each.standing === 'voter' && isHere(each))?.id;
-    if (speaker !== view.self.id) {
-      alerts = new Alerts();
-      return;
-    }
-    const alert = alerts.next({
-      problems: await problems(),
-      announced:
-        unsaved ?? Object.keys(view.serviceRecords.find(each => each.service === service)?.fields ?? {}),
-      isRebooting: rebootsIn(view).some(each => ['reboot', 'check'].includes(stepOf(each))),
-      nowMs: view.nowMs,
-    });
-    if (alert?.message) await send(host, view, alert.message);
-    unsaved = alert?.announced ?? unsaved;
-    await save();
   };
 }
 

@@ -6,7 +6,7 @@ import type { Format } from '../../model/notify.ts';
 import { formats } from '../../model/notify.ts';
 
 export interface Message {
-  readonly event: 'attention' | 'healthy' | 'job' | 'test';
+  readonly event: 'attention' | 'resolved' | 'healthy' | 'job' | 'test';
   readonly cluster: string;
   readonly text: string;
 }
@@ -29,9 +29,23 @@ export function bodyOf(format: Format, message: Message): string {
 }
 
 /** @throws Error that never contains the address, which is a secret */
-export async function post(host: Host, address: string, format: Format, message: Message): Promise<void> {
-  const url = new URL(address);
+export function post(host: Host, address: string, format: Format, message: Message): Promise<void> {
   const headers = new Headers({ 'Content-Type': format === 'ntfy' ? 'text/plain' : 'application/json' });
+  return call(host, address, 'the webhook', { method: 'POST', headers, body: bodyOf(format, message) });
+}
+
+/** healthchecks.io and the push monitors of Uptime Kuma both take a GET. @throws Error like `post` */
+export const ping = (host: Host, address: string): Promise<void> =>
+  call(host, address, 'the heartbeat service', { method: 'GET', headers: new Headers() });
+
+interface Call {
+  readonly method: 'GET' | 'POST';
+  readonly headers: Headers;
+  readonly body?: string;
+}
+
+async function call(host: Host, address: string, title: string, { headers, ...given }: Call): Promise<void> {
+  const url = new URL(address);
   if (url.password)
     headers.set(
       'Authorization',
@@ -39,16 +53,14 @@ export async function post(host: Host, address: string, format: Format, message:
     );
   url.username = url.password = '';
   const request = {
-    method: 'POST',
+    ...given,
     headers,
-    body: bodyOf(format, message),
     redirect: 'manual',
     signal: AbortSignal.timeout(timeoutMs),
   } as const;
   const response = await fetchOutside(host, url, request).catch(({ name, cause }) => {
-    throw new Error(`cannot reach the webhook at ${url.host} (${cause?.code ?? name})`);
+    throw new Error(`cannot reach ${title} at ${url.host} (${cause?.code ?? name})`);
   });
   await response.body?.cancel();
-  if (!response.ok)
-    throw new Error(`the webhook at ${url.host} answered with HTTP status ${response.status}`);
+  if (!response.ok) throw new Error(`${title} at ${url.host} answered with HTTP status ${response.status}`);
 }

@@ -10,6 +10,7 @@ import { chooseDriver, type Driver, type DriverChoice, toolkit } from '../../int
 import { gpusOnPci } from '../../integrations/gpu/pci.ts';
 import { sharesOf } from '../../model/division.ts';
 import type { PackageSettings, Source } from '../../model/packages.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { System } from '../../model/releases.ts';
 import { ruleFor } from '../../model/shares.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
@@ -78,7 +79,7 @@ export async function prepareDrivers(
       ...choice,
       packages: [],
       sources: [],
-      note: 'the key of NVIDIA\'s repository is missing: run "clusterctl gpu enable" again',
+      note: problemText('nvidia-key-missing'),
     };
   await keepFiles(host, { [pinFile]: isNeeded && !hasNvidiasDriver ? pinText : undefined });
   const source = {

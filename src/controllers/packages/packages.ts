@@ -7,10 +7,12 @@ import { useRelease } from '../../integrations/apt/release.ts';
 import { matchSources } from '../../integrations/apt/sources.ts';
 import { k3sBranchOf } from '../../integrations/k3s/view.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
+import { oneLine } from '../../model/one-line.ts';
 import { lacksPackages, namesFor, packagesShape, service, settingsIn } from '../../model/packages.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import { mpiPackages } from '../../model/releases.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import { countText } from '../../model/text.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
@@ -68,7 +70,7 @@ function softwareGroup({ detectSoftware }: Parts): RoleGroup {
 }
 
 function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
-  const base = { service, role: 'list', token: 0, step: '', reason: '' };
+  const base = { service, role: 'list', token: 0, step: '' };
   const newBackoff = () => new Backoff(15_000, 1_800_000);
   let last: { goal: string; dpkg: string; report: ServiceReport } | undefined;
   let retries = newBackoff();
@@ -98,8 +100,7 @@ function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
       const installer = new Installer(host, `${configDir}/packages.json`, onProgress, k3sBranchOf(view));
       let summary = '';
       const apply = async () => {
-        if (!settings)
-          return ['the package list was written by a newer version of ClusterOS: upgrade this member'];
+        if (!settings) return [problemText('settings-unreadable', { what: 'package settings' })];
         const { release } = settings;
         const ofRelease =
           release && (await useRelease(host, release, `${configDir}/release.json`).catch(messageOf));
@@ -132,8 +133,8 @@ function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
               ...base,
               settingsVersion,
               state: 'failing',
-              reason: 'not-installed',
-              detail: oneLine(problems.join('; ')),
+              problems: problems.map(cause => newProblem('not-installed', { cause })),
+              detail: '',
             };
       last = { goal, dpkg, report };
       return [report];

@@ -3,8 +3,11 @@ import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { isHere } from '../../model/drains.ts';
-import { sharedFolder, storageInUse, storageMembers } from '../../model/home.ts';
+import { storageInUse, storageMembers } from '../../model/home.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { withProblems } from '../../model/report.ts';
 import { farMs, isMeasuring, landmarksFor, service, sitesOf } from '../../model/sites.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
@@ -83,7 +86,7 @@ export class Distances implements RoleGroup {
       return [{ ...report, state: 'starting', detail: 'measuring the distance to the other members' }];
     if (!saved || saved.near !== near)
       await host.writeFile(this.#file, JSON.stringify({ near }), { mode: 0o600 });
-    return [{ ...report, detail: slownessText(storageMs), status: near ? { near } : {} }];
+    return [withProblems({ ...report, status: near ? { near } : {} }, slownessOf(storageMs))];
   }
 
   /** Returns the ID of a landmark that is near. It stays the same until it is seen to be far. */
@@ -145,7 +148,6 @@ async function farthestCopyMs(view: ClusterView, measure: Measure): Promise<numb
   return mostMs < farMs ? 0 : Math.round(mostMs / 10) * 10;
 }
 
-function slownessText(storageMs: number): string {
-  if (storageMs === 0) return '';
-  return `${sharedFolder} is slow, because it is stored ${storageMs} ms away: jobs there should use "clusterctl stage"`;
+function slownessOf(storageMs: number): Problem | undefined {
+  return storageMs === 0 ? undefined : newProblem('home-far', { ms: storageMs });
 }

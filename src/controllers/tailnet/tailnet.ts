@@ -1,12 +1,14 @@
 // The tailnet controller: each member reports what threatens its place on the tailnet.
 import type { Host } from '../../host/host.ts';
+import { peersNamedMax } from '../../integrations/tailscale/limits.ts';
 import { type LocalApi, LocalApiError, tailscaleLocalApi } from '../../integrations/tailscale/local-api.ts';
 import type { Status } from '../../integrations/tailscale/schemas.ts';
-import { expiryOf, isRelayed, relayProblem, shieldsProblem } from '../../integrations/tailscale/warnings.ts';
+import { expiryProblem, isRelayed, shieldsProblem } from '../../integrations/tailscale/warnings.ts';
 import { isHere } from '../../model/drains.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { oneLine } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
+import { someOf } from '../../model/text.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -15,7 +17,7 @@ import { readyReport } from '../../reconcile/reconciler.ts';
 const service = 'tailnet';
 /** Days before the expiry of the key. A month outlasts a holiday. */
 const noticeDays = 30;
-const urgentDays = 7;
+
 /** Tailscale relays every new connection at first. If a direct path exists, it finds it within seconds. */
 const lastingMs = 55_000;
 
@@ -42,23 +44,15 @@ export class TailnetChecks implements RoleGroup {
     });
     if (!answers) return [];
     const [status, prefs] = answers;
-    const expiry = expiryOf(status.Self, view.wallMs);
-    const within = (days: number) => (expiry && expiry.leftDays <= days ? expiry : undefined);
     const relayed = mayBeRelayed(own) ? [] : this.#relayed(status, view);
-    const { why, fix } = relayProblem(relayed);
-    const accept = `or accept it with "clusterctl member tag ${own.name} relay=ok"`;
-    const worstFirst = {
-      shields: shieldsProblem(prefs),
-      'key-urgent': within(urgentDays),
-      key: within(noticeDays),
-      relay: relayed.length > 0 ? { why, fix: `${fix}, ${accept}` } : undefined,
-    };
-    for (const [role, problem] of Object.entries(worstFirst))
-      if (problem)
-        return [
-          { ...readyReport(service, role), reason: role, detail: oneLine(`${problem.why}: ${problem.fix}`) },
-        ];
-    return [];
+    const problems = [
+      shieldsProblem(prefs),
+      expiryProblem(status.Self, view.wallMs, noticeDays),
+      relayed.length > 0
+        ? newProblem('relay', { names: someOf(relayed, { shownMax: peersNamedMax }), member: own.name })
+        : undefined,
+    ].filter(each => each !== undefined);
+    return problems.length === 0 ? [] : [{ ...readyReport(service, this.name), problems }];
   }
 
   /** The names of the members to which the traffic has been relayed for a while. */

@@ -4,6 +4,8 @@
 import { type Adoption, readRecord } from '../../host/account-record.ts';
 import { idsOf, localEntries } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { User, UserSettings } from '../../model/users.ts';
 import { runAccountTool as run } from './account-tool.ts';
@@ -26,9 +28,11 @@ async function openRecord(host: Host, listFile: string) {
     saved = JSON.stringify(record);
     await host.writeFile(listFile, saved, { mode: 0o600 });
   };
-  const problems: string[] = [];
+  const problems: Problem[] = [];
   const attempt = async (what: string, act: () => Promise<void>) => {
-    await act().catch(error => problems.push(`cannot ${what}: ${messageOf(error)}`));
+    await act().catch(error =>
+      problems.push(newProblem('accounts-differ', { cause: `cannot ${what}: ${messageOf(error)}` })),
+    );
     await save();
   };
   return { record, save, problems, attempt };
@@ -69,7 +73,7 @@ export async function matchAccounts(
   listFile: string,
   { users, groups }: Wanted,
   hasHome: (user: User) => boolean = () => false,
-): Promise<readonly string[]> {
+): Promise<readonly Problem[]> {
   const work = await openRecord(host, listFile);
   const { record, save, problems, attempt } = work;
   await dropUnwanted(host, work, { users, groups });
@@ -83,9 +87,7 @@ export async function matchAccounts(
       });
     // Accept any GID below 1000, because groups that Debian packages create, such as docker, have different IDs on each machine.
     else if (its !== gid && its >= 1000)
-      problems.push(
-        `group ${name} already exists with GID ${its} instead of ${gid}: delete the group on this member`,
-      );
+      problems.push(newProblem('group-clash', { name, own: its, wanted: gid }));
   }
   const userIds = await idsOf(host, 'passwd', users);
   for (const user of users) {
@@ -106,9 +108,7 @@ export async function matchAccounts(
         }
       });
     else if (its !== uid && !user.renumber)
-      problems.push(
-        `user ${name} already exists with UID ${its} instead of ${uid}: to change it, give ${name} "renumber: true" in "clusterctl config edit"`,
-      );
+      problems.push(newProblem('user-clash', { name, own: its, wanted: uid }));
     if (Object.hasOwn(record.users, name)) await attempt(`update user ${name}`, () => updateUser(host, user));
     else if (its === uid) {
       const adoption = Object.hasOwn(record.adopted, name)

@@ -13,6 +13,7 @@ import { planRenumbering, type Renumbering, renumberingText } from '../../model/
 import { isHere } from '../../model/drains.ts';
 import { type FilePlan, type Place, surveyBudgetS, surveyTimeoutS } from '../../model/file-plan.ts';
 import { isShared } from '../../model/home.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { isPublicKey } from '../../model/public-key.ts';
 import type { InputOf } from '../../model/tasks.ts';
 import { settingsIn, type User } from '../../model/users.ts';
@@ -143,10 +144,8 @@ async function copyOf(
   const account = await formerAccount(host, listFile, name);
   if (!user || !account || !isShared(user.home) || isShared(account.home))
     throw new Error(`${name} has no former home on this member`);
-  if (account.uid !== user.uid)
-    throw new Error(`${name} does not have her new UID yet: run "clusterctl status"`);
-  if (!(await host.which('rsync')))
-    throw new Error('rsync is not installed: run "clusterctl package add rsync"');
+  if (account.uid !== user.uid) throw new Error(problemText('uid-pending', { name }));
+  if (!(await host.which('rsync'))) throw new Error(problemText('rsync-missing'));
   const from = account.home;
   return {
     shared: sharedIn(view),

@@ -3,7 +3,9 @@
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
-import { foreignHomeText, isShared } from '../../model/home.ts';
+import { isShared } from '../../model/home.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { User } from '../../model/users.ts';
 import { accountTimeoutMs } from './limits.ts';
 
@@ -18,7 +20,7 @@ export interface Homes {
   readonly foreign: readonly User[];
   /** The users whose home folder does not exist yet. */
   readonly missing: readonly User[];
-  readonly problems: readonly string[];
+  readonly problems: readonly Problem[];
 }
 
 /**
@@ -40,13 +42,13 @@ export async function matchHomes(host: Host, users: readonly User[], hasShared: 
     host,
     visible.map(({ home }) => home),
   );
-  const homes = { foreign: [] as User[], missing: [] as User[], problems: [] as string[] };
+  const homes = { foreign: [] as User[], missing: [] as User[], problems: [] as Problem[] };
   for (const user of managed) {
     const entry = entries.get(user.home);
     if (entry) {
       if (belongsTo(entry, user.uid)) continue;
       homes.foreign.push(user);
-      homes.problems.push(foreignHomeText(user.home, entry.uid));
+      homes.problems.push(newProblem('foreign-home', { path: user.home, uid: entry.uid }));
     } else if (isShared(user.home)) homes.missing.push(user);
     else {
       const problem = await createHome(host, user);
@@ -59,11 +61,11 @@ export async function matchHomes(host: Host, users: readonly User[], hasShared: 
 }
 
 /** Creates a home folder and populates it from /etc/skel. Resolves with the problem, or with undefined. */
-async function createHome(host: Host, { name, home }: User): Promise<string | undefined> {
+async function createHome(host: Host, { name, home }: User): Promise<Problem | undefined> {
   const { exitCode, stderr } = await host.run('mkhomedir_helper', [name, umask], {
     timeoutMs: accountTimeoutMs,
   });
   return exitCode === 0
     ? undefined
-    : `cannot create ${home} (${stderr.trim() || `exit code ${exitCode}`}): create it on its file server`;
+    : newProblem('home-not-created', { path: home, why: stderr.trim() || `exit code ${exitCode}` });
 }

@@ -4,7 +4,7 @@ import { blockIn, keepBlock } from '../../host/blocks.ts';
 import { confMark, keepFiles, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { reloadSshd } from '../../host/sshd.ts';
-import { hostKey } from '../../model/report.ts';
+import { hostKey, statusIn } from '../../model/statuses.ts';
 import type { User } from '../../model/users.ts';
 import type { ViewNode } from '../../model/view.ts';
 
@@ -22,7 +22,7 @@ export async function sshMembers(host: Host, nodes: readonly ViewNode[]) {
   return nodes
     .flatMap(({ name, ip, reports }) => {
       const known = lines.find(line => line.startsWith(`${name},${ip} `))?.replace(/^\S+ /, '');
-      const key = reports.find(({ status }) => status?.hostKey)?.status?.hostKey ?? known;
+      const key = reports.map(each => statusIn(each, 'users').hostKey).find(Boolean) ?? known;
       return key && /^\w[\w.-]* [\da-f.:]+$/i.test(`${name} ${ip}`) ? [{ name, ip, key }] : [];
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));

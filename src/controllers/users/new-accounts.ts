@@ -6,8 +6,8 @@ import type { Host } from '../../host/host.ts';
 import { firstUserId } from '../../host/limits.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
 import { placeholderFor } from '../../model/accounts.ts';
-import { foreignHomeText } from '../../model/home.ts';
 import { containerIds, isSystemId } from '../../model/limits.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { isPublicKey } from '../../model/public-key.ts';
 import type { Refused } from '../../model/schema.ts';
 import { covers } from '../../model/subordinate-ids.ts';
@@ -48,16 +48,11 @@ export async function refusalOf(
   const at = (user: User, refused: string) => ({ refused, path: ['users', after.users.indexOf(user)] });
   for (const user of after.users) {
     const closed = groupsAddedTo(user, before).find(each => closedGroups.includes(each));
-    if (closed !== undefined)
-      return at(
-        user,
-        `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`,
-      );
+    if (closed !== undefined) return at(user, problemText('group-closed', { group: closed }));
   }
   const isNew = ({ gid }: Group) => !before.groups.some(each => each.gid === gid);
   const reserved = after.groups.find(each => isNew(each) && covers(containerIds, each.gid));
-  if (reserved)
-    return { refused: `GID ${reserved.gid} is reserved for containers: choose a GID below 60000` };
+  if (reserved) return { refused: problemText('gid-reserved', { gid: reserved.gid }) };
   for (const [index, { name }] of after.projects.entries()) {
     if (before.projects.some(each => each.name === name)) continue;
     // A member accepts its own group of that name, if it is a system group.
@@ -66,7 +61,7 @@ export async function refusalOf(
     );
     if (isSystem || [...closedGroups, ...rootGroups].includes(name))
       return {
-        refused: `the name ${name} belongs to the system: choose another name`,
+        refused: problemText('name-reserved', { name }),
         path: ['projects', index, 'name'],
       };
   }
@@ -86,7 +81,7 @@ export async function refusalOf(
     const comeback = isFormer
       ? `. If this is the earlier user ${user.name}, use --uid ${entry.uid} instead`
       : '';
-    return at(user, foreignHomeText(user.home, entry.uid) + comeback);
+    return at(user, problemText('foreign-home', { path: user.home, uid: entry.uid }) + comeback);
   }
   return undefined;
 }
@@ -99,7 +94,7 @@ export function keyRefusal(before: UserSettings, after: UserSettings): Refused |
   );
   return (
     user && {
-      refused: `an SSH key of ${user.name} is incomplete: copy the whole line of the file that ends in .pub`,
+      refused: problemText('ssh-key-incomplete', { name: user.name }),
       path: ['users', after.users.indexOf(user), 'sshKeys'],
     }
   );
@@ -115,8 +110,8 @@ async function accountRefusal(
   const isSystem = ([its, , id]: readonly string[]) =>
     its === name && (Number(id) < firstUserId || isSystemId(Number(id)));
   if (daemonAccounts.includes(name) || [...accounts, ...groups].some(isSystem))
-    return `the name ${name} belongs to the system: choose another name`;
-  if (isSystemId(uid)) return `UID ${uid} is reserved for the system: choose a UID below 60000`;
+    return problemText('name-reserved', { name });
+  if (isSystemId(uid)) return problemText('uid-reserved', { uid });
   // A restore may replace an account of the cluster.
   const [other] =
     accounts.find(
@@ -126,9 +121,7 @@ async function accountRefusal(
         Number(id) === uid &&
         !before.users.some(each => each.name === its),
     ) ?? [];
-  return other === undefined
-    ? undefined
-    : `UID ${uid} belongs to the account ${other} on this member: choose another UID`;
+  return other === undefined ? undefined : problemText('uid-taken', { uid, account: other });
 }
 
 /** Returns a warning for each new membership that makes a user an administrator. */

@@ -4,6 +4,8 @@ import { localEntries } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { idText, placeholderFor } from '../../model/accounts.ts';
 import { firstSharedId } from '../../model/limits.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { UserSettings } from '../../model/users.ts';
 import { runAccountTool } from './account-tool.ts';
 
@@ -55,18 +57,18 @@ export async function dropPlaceholders(host: Host, settings: UserSettings): Prom
  * An adopted account has an ID below the reserved range, so a locked account keeps it after her removal.
  * Resolves with a message for each account of this machine that has a retired ID. @throws Error
  */
-export async function keepPlaceholders(host: Host, settings: UserSettings): Promise<readonly string[]> {
-  const clashes: string[] = [];
+export async function keepPlaceholders(host: Host, settings: UserSettings): Promise<readonly Problem[]> {
+  const clashes: Problem[] = [];
   for (const id of retiredIn(settings))
     for (const database of ['group', 'passwd'] as const) {
       const former = settings.issued[id];
       const name = placeholderFor(id);
       const holders = (await localEntries(host, database)).filter(([, , its]) => Number(its) === id);
       const [other] = holders.find(([its]) => its !== name && its !== former) ?? [];
-      const fix = database === 'passwd' ? 'usermod --uid' : 'groupmod --gid';
+      const command = database === 'passwd' ? 'usermod --uid' : 'groupmod --gid';
       if (other)
         clashes.push(
-          `${other} has the ${idText({ database })} ${id}, and so the files, of the removed ${former}: run "${fix} FREE_ID ${other}"`,
+          newProblem('id-reused', { other, kind: idText({ database }), id, former: former ?? '', command }),
         );
       if (holders.length > 0 || id >= firstSharedId) continue;
       const locked = [

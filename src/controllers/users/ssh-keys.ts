@@ -4,6 +4,9 @@ import { confMark, textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { reloadSshd } from '../../host/sshd.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
+import { ServiceError } from '../../model/service-error.ts';
 import type { User } from '../../model/users.ts';
 import { loginObstacle } from './sshd-rules.ts';
 
@@ -37,7 +40,7 @@ export async function matchSshKeys(host: Host, users: readonly User[]): Promise<
 }
 
 /** Names each user whose keys sshd would refuse, with the fix. @throws Error if sshd's settings are invalid */
-export async function loginProblems(host: Host, users: readonly User[]): Promise<readonly string[]> {
+export async function loginProblems(host: Host, users: readonly User[]): Promise<readonly Problem[]> {
   const withKeys = users.filter(({ sshKeys }) => sshKeys.length > 0);
   if (withKeys.length === 0 || (await host.which('sshd')) === undefined) return [];
   const found = new Map<string, string[]>();
@@ -50,9 +53,8 @@ export async function loginProblems(host: Host, users: readonly User[]): Promise
       : `add ${folder}/%u to AuthorizedKeysFile`;
     if (fix !== undefined) found.getOrInsert(fix, []).push(name);
   }
-  return [...found].map(
-    ([fix, names]) =>
-      `sshd refuses ${names.join(', ')}: ${fix} in /etc/ssh/sshd_config, and run "systemctl reload ssh"`,
+  return [...found].map(([change, names]) =>
+    newProblem('login-refused', { names: names.join(', '), change }),
   );
 }
 
@@ -80,7 +82,8 @@ async function settingsFor(host: Host, name?: string): Promise<string | undefine
   // Newer releases of OpenSSH print the keywords with capitals.
   if (exitCode === 0) return stdout.replace(/^\w+/gm, keyword => keyword.toLowerCase());
   if (stderr.includes('no hostkeys available')) return undefined;
-  throw new Error(`sshd cannot read its settings (${stderr.trim().split('\n')[0]}): correct them`);
+  const [why = ''] = stderr.trim().split('\n');
+  throw new ServiceError(newProblem('sshd-unreadable', { why }));
 }
 
 const keyFilesIn = (settings: string | undefined) =>

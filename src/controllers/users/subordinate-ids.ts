@@ -4,6 +4,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { localGrants, subordinateFiles } from '../../host/subordinate-ids.ts';
 import { isPerson } from '../../model/accounts.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { Refused } from '../../model/schema.ts';
 import {
   covers,
@@ -61,7 +62,11 @@ export async function overlapRefusal(
     const [overlap] = subordinateOverlaps(relevant, added);
     if (overlap)
       return {
-        refused: `on ${member}, ${overlapText(overlap)}: choose another ID, or ${overlapFix(overlap)} there`,
+        refused: problemText('id-in-range', {
+          member,
+          overlap: overlapText(overlap),
+          change: overlapFix(overlap),
+        }),
       };
   }
   return undefined;

@@ -11,8 +11,12 @@ import { localGrants } from '../../host/subordinate-ids.ts';
 import { queuedJobs } from '../../integrations/slurm/controller/submitters.ts';
 import { isShared, projectsFolder, storageInUse } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
+import { oneLine } from '../../model/one-line.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { reportText, withProblems } from '../../model/report.ts';
+import { messageOf, problemFrom } from '../../model/service-error.ts';
 import { countText } from '../../model/text.ts';
 import type { UserSettings } from '../../model/users.ts';
 import {
@@ -67,7 +71,7 @@ export function usersController({
       await keepMemberSsh(host, [], []);
       if (await textOf(host, listFile)) await matchSudo(host, []);
       const problems = await matchAccounts(host, listFile, noUsers);
-      if (problems.length > 0) throw new Error(problems.join('; '));
+      if (problems.length > 0) throw new Error(reportText({ problems }));
       await dropPlaceholders(host, noUsers);
       await keepGrants(host, noUsers, []);
       await reserveRange(host, false);
@@ -196,8 +200,8 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
     );
   // Delete removed users' keys first, so that those users cannot log in again. The second `matchSshKeys` call reports any problems.
   await matchSshKeys(host, await withSshKeys(host, await present())).catch(() => {});
-  const problems: string[] = [];
-  const noted = (error: unknown) => void problems.push(messageOf(error));
+  const problems: Problem[] = [];
+  const noted = (error: unknown) => void problems.push(problemFrom(error));
   await reserveRange(host, true).catch(noted);
   await dropPlaceholders(host, wanted).catch(noted);
   const renumbering = await renumber(host, view.self.name, wanted.users, machine).catch(noted);
@@ -217,7 +221,10 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
   const reused = (await keepPlaceholders(host, wanted).catch(noted)) ?? [];
   const users = await present();
   await keepGrants(host, wanted, users).catch(noted);
-  const clashes = [...reused, ...(await overlapsOn(host, wanted))];
+  const clashes = [
+    ...reused,
+    ...(await overlapsOn(host, wanted)).map(cause => newProblem('ids-overlap', { cause })),
+  ];
   await markVerified(host, users);
   await matchSudo(host, users);
   const homes = await matchHomes(host, users, entries !== undefined);
@@ -241,18 +248,14 @@ async function pass(host: Host, view: ClusterView, machine: Machine): Promise<re
     {
       ...readyReport(service, 'accounts'),
       ...change,
-      ...(hostKey && { status: { ...change.status, hostKey } }),
+      ...(hostKey && { status: { hostKey } }),
       detail: oneLine(change.detail ?? ''),
     },
   ];
-  const failing = (reason: string, detail: string) =>
-    report({ state: 'failing', step: 'accounts', reason, detail });
+  const failing = (...problems: readonly Problem[]) =>
+    report({ state: 'failing', step: 'accounts', problems });
   const wanted = settingsIn(view);
-  if (!wanted)
-    return failing(
-      'settings-unreadable',
-      'the user settings were written by a newer version of ClusterOS: upgrade ClusterOS on this member',
-    );
+  if (!wanted) return failing(newProblem('settings-unreadable', { what: 'user settings' }));
   try {
     const { users, problems, renumbering, lacksFolders, clashes } = await matchAll(
       host,
@@ -260,21 +263,17 @@ async function pass(host: Host, view: ClusterView, machine: Machine): Promise<re
       wanted,
       machine,
     );
-    if (problems.length > 0) return failing('accounts-differ', problems.join('; '));
+    if (problems.length > 0) return failing(...problems);
     if (renumbering !== undefined)
       return report({ state: 'starting', step: 'accounts', detail: renumbering });
     if (lacksFolders)
       return report({ state: 'starting', step: 'home', detail: 'waiting for the folders in /cluster' });
     const refusals = await loginProblems(host, users);
-    const warning = clashes.length > 0 && { reason: 'id-reused', detail: clashes.join('; ') };
-    if (refusals.length === 0) return report({ settingsVersion: decided.version, ...warning });
-    // Waiting does not help, so the command that has added the user ends at once.
-    return report({
-      reason: 'login-refused',
-      detail: refusals.join('; '),
-      status: { rejectedVersion: decided.version },
-    });
+    // Waiting does not help against a refusal, so the command that has added the user ends at once.
+    const version =
+      refusals.length === 0 ? { settingsVersion: decided.version } : { rejectedVersion: decided.version };
+    return report(withProblems<Partial<ServiceReport>>(version, ...refusals, ...clashes));
   } catch (error) {
-    return failing('unexpected', messageOf(error));
+    return failing(problemFrom(error));
   }
 }

@@ -6,6 +6,8 @@ import { proxyOf } from '../../host/proxy.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import { failureUnconfined, isBusy } from '../../host/systemd.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 
 /** Everything that runs dpkg runs in this unit, which outlives the agent. */
@@ -61,39 +63,26 @@ export function changesFrom(output: string): readonly Change[] {
   );
 }
 
-const knownErrors: readonly (readonly [RegExp, reason: string, text: (found: string) => string])[] = [
-  [/No space left on device|enough free space/, 'disk-full', () => 'the disk is full: free some space'],
-  [
-    /^E: .*(?:get|acquire).* lock/m,
-    'apt-locked',
-    () => 'another program is using apt or dpkg: wait for it, or end it',
-  ],
-  [
-    /^E: (?:Unable to locate package |Package ')([^\s']+)/m,
-    'unknown-package',
-    name => `no apt source has a package named ${name}`,
-  ],
-  [
-    /^E: Failed to fetch (.*)/m,
-    'download-failed',
-    what => `cannot download ${what.slice(0, 170)}: check the network and the apt sources`,
-  ],
+const knownErrors: readonly (readonly [RegExp, (found: string) => Problem])[] = [
+  [/No space left on device|enough free space/, () => newProblem('apt-no-space')],
+  [/^E: .*(?:get|acquire).* lock/m, () => newProblem('apt-locked')],
+  [/^E: (?:Unable to locate package |Package ')([^\s']+)/m, name => newProblem('unknown-package', { name })],
+  [/^E: Failed to fetch (.*)/m, what => newProblem('download-failed', { what: what.slice(0, 170) })],
   [
     /^dpkg: error processing (?:package|archive) (.*\n.*)/m,
-    'package-broken',
-    what => `dpkg failed on ${what.replace(/\s+/g, ' ')}: see /var/log/apt/term.log`,
+    what => newProblem('package-broken', { what: what.replace(/\s+/g, ' ') }),
   ],
-  [/unmet dependencies:\n *(.*)/, 'unmet-dependencies', what => `unmet dependencies: ${what}`],
+  [/unmet dependencies:\n *(.*)/, what => newProblem('unmet-dependencies', { what })],
 ];
 
 /** Names the cause in the output of a failed apt run, and the fix. */
 export function aptError(output: string): ServiceError {
-  for (const [pattern, reason, text] of knownErrors) {
+  for (const [pattern, problemWith] of knownErrors) {
     const found = pattern.exec(output.replaceAll('\r', ''));
-    if (found) return new ServiceError(reason, text(found[1] ?? ''));
+    if (found) return new ServiceError(problemWith(found[1] ?? ''));
   }
-  const line = /^E: (.*)/m.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
-  return new ServiceError('apt-failed', `apt failed: ${line}`);
+  const line = /^E: (.*)/m.exec(output)?.[1] ?? output.trim().split('\n').at(-1) ?? '';
+  return new ServiceError(newProblem('apt-failed', { line }));
 }
 
 /** Runs a program that changes nothing, and resolves with its output. @throws ServiceError */
@@ -167,10 +156,8 @@ export async function requireRoom(host: Host, changes: readonly Change[]): Promi
     '/var/cache/apt/archives': total,
     '/boot': kernels * kernelBytes,
   }))
-    if (((await host.roomIn(folder)) ?? bytes) < bytes) {
-      const detail = `the disk that contains ${folder} needs ${Math.ceil(bytes / 2 ** 20)} MiB of free space: free some space`;
-      throw new ServiceError('disk-full', detail);
-    }
+    if (((await host.roomIn(folder)) ?? bytes) < bytes)
+      throw new ServiceError(newProblem('apt-needs-space', { folder, mib: Math.ceil(bytes / 2 ** 20) }));
 }
 
 const queues = new WeakMap<Host, Record<'refreshes' | 'runs' | 'proxy', SerialQueue>>();

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { systemOf } from '../../host/os-release.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import { accountingPackages, localNames } from '../../model/releases.ts';
 import { messageOf, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import {
@@ -28,7 +29,7 @@ export function objectionTo(changes: readonly Change[], mayAddDriver = false): s
     const part = partOf(name);
     // A new kernel or driver takes over at the next boot, even though it replaces no package.
     if (part && (from !== '' || part === 'the kernel' || (part === 'a driver' && !mayAddDriver)))
-      return `apt would change ${part} (${name}), which only "clusterctl upgrade" may do`;
+      return problemText('needs-upgrade', { part, name });
   }
   return undefined;
 }
@@ -64,10 +65,9 @@ export async function planInstall(
   const changes = await simulate(host, 'install', ...flagsFor(isDriver), ...names);
   const installed = await installedOn(host);
   const alias = names.find(name => !installed.has(name) && !changes.some(each => each.name === name));
-  const objection = alias
-    ? `${alias} is a virtual package: name the package that provides it`
-    : objectionTo(changes, isDriver);
-  if (objection !== undefined) throw new ServiceError('not-allowed', objection, { isPermanent: true });
+  const objection = alias ? problemText('virtual-package', { name: alias }) : objectionTo(changes, isDriver);
+  if (objection !== undefined)
+    throw new ServiceError(newProblem('not-allowed', { objection }), { isPermanent: true });
   return changes;
 }
 
@@ -168,7 +168,7 @@ export class Installer {
     try {
       await work();
     } catch (error) {
-      if (!['package-broken', 'disk-full'].includes(serviceErrorFrom(error).reason)) throw error;
+      if (!['package-broken', 'apt-no-space'].includes(serviceErrorFrom(error).reason)) throw error;
       const installed = await installedOn(this.#host);
       const broken = (await this.#owned()).all.filter(
         name => installed.get(name)?.hasWorked === false && !partOf(name),
@@ -205,8 +205,7 @@ export class Installer {
       .map(({ name }) => name)
       .filter(name => ours.includes(name));
     const foreign = (await simulate(host, 'remove', ...unused)).find(({ name }) => !unused.includes(name));
-    if (foreign)
-      throw new Error(`apt would also change ${foreign.name}: run "apt-get autoremove" on this member`);
+    if (foreign) throw new Error(problemText('autoremove-needed', { name: foreign.name }));
     if (unused.length > 0) await change(host, [...aptGet, 'remove', ...unused]);
     await this.#forgetAbsent(unwanted);
   }
@@ -225,9 +224,7 @@ export class Installer {
     try {
       return text === undefined ? { listed: [], all: [] } : ownedShape.parse(JSON.parse(text));
     } catch {
-      throw new Error(
-        `${this.#ownedFile} is damaged: delete it, and the packages that it lists will stay installed`,
-      );
+      throw new Error(problemText('package-record-damaged', { file: this.#ownedFile }));
     }
   }
 

@@ -6,6 +6,7 @@ import { describeMount, readMounts } from '../../host/mounts.ts';
 import { runChecked, tryRun } from '../../host/run-checked.ts';
 import { failureUnconfined, runUnconfined } from '../../host/systemd.ts';
 import { copiesFolder } from '../../model/home.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 
 const options = { timeoutMs: commandTimeoutMs };
@@ -32,11 +33,8 @@ export async function mountDisk(host: Host, disk: string): Promise<void> {
   const command = ['mount', '-t', 'ext4', '-o', 'noatime,nosuid,nodev', `UUID=${disk}`, folderOn(disk)];
   const failure = await failureUnconfined(host, command, mountTimeoutS);
   if (failure === undefined) return;
-  const why = failure.split('\n')[0]?.replace(/.*: /, '');
-  throw new ServiceError(
-    'copy-offline',
-    `cannot mount its disk (${why}): connect it, or run "clusterctl home use-disk" with another`,
-  );
+  const why = failure.split('\n')[0]?.replace(/.*: /, '') ?? '';
+  throw new ServiceError(newProblem('disk-not-mounted', { why }));
 }
 
 /** @throws ServiceError */
@@ -66,15 +64,15 @@ const device = z.object({
   children: z.array(z.unknown()).default([]),
 });
 
-const refusal = (detail: string) => new ServiceError('bad-disk', detail, { isPermanent: true });
+const refusal = (why: string) => new ServiceError(newProblem('bad-disk', { why }), { isPermanent: true });
 
 /** Returns a description of the disk. @throws ServiceError unless the disk is empty, unused and large enough */
 export async function checkDisk(host: Host, path: string, neededBytes: number): Promise<string> {
-  if (!/^\/dev\/[\w/:.+-]+$/.test(path)) throw refusal(`invalid disk "${path}": use a path such as /dev/sdb`);
+  if (!/^\/dev\/[\w/:.+-]+$/.test(path)) throw refusal(problemText('disk-path-invalid', { path }));
   const columns = '--output=PATH,TYPE,SIZE,RO,MODEL,MOUNTPOINT';
   const listed = await runChecked(host, 'lsblk', ['--json', '--bytes', '--tree', columns, path], {
     ...options,
-    explain: () => refusal(`${path} is not a disk: run "lsblk" on that member to list the disks`),
+    explain: () => refusal(problemText('not-a-disk', { path })),
   });
   const [disk] = z.object({ blockdevices: z.tuple([device]) }).parse(JSON.parse(listed)).blockdevices;
   if (disk.mountpoint !== null || disk.ro) throw refusal(`${path} is ${disk.ro ? 'read-only' : 'in use'}`);
@@ -86,9 +84,7 @@ export async function checkDisk(host: Host, path: string, neededBytes: number): 
   });
   const signature = /^(?:PT)?TYPE=(.*)$/m.exec(probed)?.[1];
   if (disk.children.length > 0 || signature !== undefined)
-    throw refusal(
-      `${path} is not empty (${signature ?? 'it has partitions'}): if you no longer need its data, erase it with "wipefs --all ${path}"`,
-    );
+    throw refusal(problemText('disk-not-empty', { path, content: signature ?? 'it has partitions' }));
   const gib = (bytes: number) => `${Number((bytes / 2 ** 30).toPrecision(3))} GiB`;
   if (disk.size * 0.9 < neededBytes)
     throw refusal(

@@ -5,6 +5,7 @@ import { evictUsers } from '../../host/port-holders.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { runUnconfined, setKernelParameter } from '../../host/systemd.ts';
 import { replicationPorts } from '../../model/home.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { Copy } from '../../model/state/storage.ts';
 
@@ -104,7 +105,7 @@ const ownLocks = 'TemporaryFileSystem=/run/lock';
 const idleWaitS = 10;
 
 export const silentDisk = () =>
-  new ServiceError('copy-offline', 'the disk with its copy does not respond: see "journalctl --dmesg"');
+  new ServiceError(newProblem('copy-offline', { what: 'the disk with its copy does not respond' }));
 
 /** The two ends of a connection. `pair` names both copies, so that DRBD refuses any other. It is no secret: the firewall keeps strangers out. */
 export interface Link {

@@ -6,6 +6,7 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { copiesFolder } from '../../model/home.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { folderOn } from './disk.ts';
 import { minorOf } from './drbd.ts';
@@ -65,6 +66,10 @@ export class Image {
 
   async exists(): Promise<boolean> {
     return (await this.#host.listFolder(dirname(this.folder))).includes(basename(this.folder));
+  }
+
+  async hasData(): Promise<boolean> {
+    return (await this.#host.listFolder(this.folder)).includes(basename(this.data));
   }
 
   /** Who has created the copy; empty if that is unknown. */
@@ -176,7 +181,8 @@ export class Image {
       if (!(await this.#loopOf(file)))
         await runUnconfined(this.#host, ['losetup', '--find', '--direct-io=on', '--sector-size=512', file]);
       const loop = await this.#loopOf(file);
-      if (!loop) throw new ServiceError('copy-offline', `${file} has got no loop device`);
+      if (!loop)
+        throw new ServiceError(newProblem('copy-offline', { what: `${file} has got no loop device` }));
       return loop;
     };
     return [await loopFor(this.data), await loopFor(this.#metadata)];

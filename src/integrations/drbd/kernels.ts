@@ -2,6 +2,7 @@
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { outcomeUnconfined } from '../../host/systemd.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { byVersion } from '../../model/shipped.ts';
 
 /** The newest Linux in which we have seen DRBD 8.4. */
@@ -36,12 +37,12 @@ export async function nextKernelWarning(
 ): Promise<string | undefined> {
   const version = newest === running ? undefined : await drbdOf(host, newest);
   if (version && !isUsableDrbd(version))
-    return `the kernel ${newest} has DRBD ${version}, ${copyLossText}: remove that kernel first`;
+    return problemText('kernel-lacks-drbd', { kernel: newest, version, consequence: copyLossText });
   // A package that is not downloaded yet shows only its version.
   const unchecked = packages
     .flatMap(name => /^linux-image-(?:unsigned-)?(\d+\.\d+)/.exec(name)?.[1] ?? [])
     .find(linux => byVersion(linux, lastCheckedLinux) > 0 && !running.startsWith(`${linux}.`));
   return unchecked
-    ? `Linux ${unchecked} may have DRBD 9, ${copyLossText}: to be safe, hold the kernel with "apt-mark hold"`
+    ? problemText('kernel-unchecked', { version: unchecked, consequence: copyLossText })
     : undefined;
 }

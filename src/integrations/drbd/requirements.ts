@@ -5,6 +5,8 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { failureUnconfined, runUnconfined } from '../../host/systemd.ts';
 import { copiesFolder, storagePackages } from '../../model/home.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { hasOwnExports } from '../nfs/server.ts';
 import { drbdOf, isUsableDrbd, loadedDrbd } from './kernels.ts';
 
@@ -23,32 +25,31 @@ export async function loadModules(host: Host): Promise<void> {
 }
 
 /** Says what no package of ours can change; undefined if there is nothing. Needs root. */
-export async function machineObstacle(host: Host): Promise<string | undefined> {
-  if ((await textOf(host, '/run/systemd/container')) !== undefined) return 'has no kernel of its own';
-  if (await hasOwnExports(host)) return 'has an NFS server of its own';
+export async function machineObstacle(host: Host): Promise<Problem | undefined> {
+  if ((await textOf(host, '/run/systemd/container')) !== undefined) return newProblem('no-own-kernel');
+  if (await hasOwnExports(host)) return newProblem('own-exports');
   const hasResources = (await host.listFolder('/etc/drbd.d')).some(name => name.endsWith('.res'));
-  if (hasResources) return 'has a DRBD of its own';
+  if (hasResources) return newProblem('own-drbd');
   const version = (await loadedDrbd(host)) ?? (await drbdOf(host));
-  if (version !== undefined && !isUsableDrbd(version))
-    return `has DRBD ${version}, but the shared folders need 8.4: boot an older kernel, or remove drbd-dkms if it is installed`;
+  if (version !== undefined && !isUsableDrbd(version)) return newProblem('drbd-unusable', { version });
   const names = await unloadedModules(host);
   // The agent's sandbox hides the modules.
   const probe = ['modprobe', '--dry-run', '--all', ...names];
   if (names.length > 0 && (await failureUnconfined(host, probe, 30)) !== undefined)
-    return `cannot load the kernel modules ${names.join(', ')}: install the distribution's full kernel`;
+    return newProblem('modules-missing', { names: names.join(', ') });
   return undefined;
 }
 
 /** Says why the machine can have no copy on any disk; undefined if it can. */
-export async function softwareObstacle(host: Host): Promise<string | undefined> {
+export async function softwareObstacle(host: Host): Promise<Problem | undefined> {
   const found = await Promise.all(programs.map(each => host.which(each)));
   return found.includes(undefined)
-    ? `lacks programs: run "clusterctl package add ${storagePackages.join(' ')}"`
+    ? newProblem('storage-programs-missing', { packages: storagePackages.join(' ') })
     : await machineObstacle(host);
 }
 
 /** Says why the system disk can have no copy; undefined if it can. ZFS, for one, only pretends to reserve space. */
-export async function systemDiskObstacle(host: Host): Promise<string | undefined> {
+export async function systemDiskObstacle(host: Host): Promise<Problem | undefined> {
   const folder = (await host.sizeOf(copiesFolder)) ? copiesFolder : dirname(copiesFolder);
   const { stdout } = await host.run('stat', ['--file-system', '--format=%T', folder], {
     timeoutMs: commandTimeoutMs,
@@ -56,5 +57,5 @@ export async function systemDiskObstacle(host: Host): Promise<string | undefined
   const type = stdout.trim();
   return ['', 'ext2/ext3', 'xfs', 'btrfs'].includes(type)
     ? undefined
-    : `cannot reserve space on ${type}: run "clusterctl home use-disk"`;
+    : newProblem('cannot-reserve', { type });
 }

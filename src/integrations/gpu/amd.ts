@@ -1,12 +1,12 @@
 // Reads AMD's cards from sysfs (docs.kernel.org/gpu/amdgpu).
 import type { Host } from '../../host/host.ts';
-import { oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { type Card, measured } from './card.ts';
 import type { Client } from './outsiders.ts';
 import { isApu, type PciGpu, sysfsText } from './pci.ts';
 
-const noDriver =
-  'amdgpu is not running: run "clusterctl gpu enable" for its firmware, then "clusterctl member reboot"';
+const noDriver = problemText('amdgpu-missing');
 
 /** Lists AMD's cards, including those that do not work. A card computes through /dev/kfd and its render node. */
 export async function amdCards(host: Host, onPci: readonly PciGpu[]): Promise<readonly Card[]> {

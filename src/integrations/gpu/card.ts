@@ -1,4 +1,5 @@
 // Describes a GPU, and names it for SLURM. Pure.
+import { problemText } from '../../model/problems/catalogue.ts';
 
 export interface Card {
   readonly vendor: 'nvidia' | 'amd';
@@ -63,9 +64,7 @@ export function memoryFeatures(cards: readonly Card[]): readonly string[] {
 
 /** Why ClusterOS does not offer a card; undefined if it does. */
 export function whyWithheld(card: Card, offersIntegrated = false): string | undefined {
-  if (card.isIntegrated && !offersIntegrated)
-    return 'built into the processor: to offer it, run "clusterctl member share set --integrated-gpus"';
-  if (card.problem === undefined && card.isDivided)
-    return 'MIG is on: turn it off with "nvidia-smi -mig 0", or write your own gres.conf';
+  if (card.isIntegrated && !offersIntegrated) return problemText('gpu-integrated');
+  if (card.problem === undefined && card.isDivided) return problemText('mig-on');
   return card.problem;
 }

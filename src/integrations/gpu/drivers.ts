@@ -1,4 +1,6 @@
 // Chooses the packages that make a machine's GPUs work. Pure.
+
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { System } from '../../model/releases.ts';
 import { generationOf, type PciGpu } from './pci.ts';
 
@@ -59,11 +61,13 @@ export function chooseDriver({
   const best = usable.includes('closed-only') && !usable.includes('open-only') ? 'closed' : 'open';
   const driver = gpu.open ? (present === 'none' ? best : present) : 'closed';
   const { compute, desktop } = gpu[driver] ?? gpu.closed;
-  const forBlackwell = gpu.open ? `drain the member, and purge ${compute[0]}` : 'move to the next release';
+  const forBlackwell = gpu.open
+    ? problemText('blackwell-needs-open', { driver: compute[0] ?? '' })
+    : problemText('blackwell-needs-release');
   const notes = {
     open: `NVIDIA's open driver${usable.includes('closed-only') ? ', which cannot run the card that is older than Turing' : ''}`,
     closed: usable.includes('open-only')
-      ? `NVIDIA's closed driver, which cannot run the Blackwell card: ${forBlackwell}`
+      ? forBlackwell
       : "NVIDIA's closed driver, which needs a build of PyTorch for CUDA 12",
   };
   const packages = [

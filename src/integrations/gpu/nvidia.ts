@@ -4,7 +4,8 @@ import { isMissing, wasKilled } from '../../host/child-process.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { succeeds } from '../../host/run-checked.ts';
-import { oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { type Card, measured } from './card.ts';
 import type { Client } from './outsiders.ts';
 import { generationOf, type PciGpu } from './pci.ts';
@@ -16,11 +17,10 @@ const fields =
   'index,pci.bus_id,name,memory.total,memory.used,utilization.gpu,temperature.gpu,mig.mode.current';
 /** DKMS signs with this key on Ubuntu. */
 const ubuntuKey = '/var/lib/shim-signed/mok/MOK.der';
-const reboot = 'reboot with "clusterctl member reboot"';
 
-export const hangText = `nvidia-smi hangs, so the driver has crashed: ${reboot}`;
-export const noFileText = 'its device file is missing: check that nvidia-modprobe is installed';
-const lostText = `it does not respond, and may have fallen off the bus: check its power and cooling, then ${reboot}`;
+export const hangText = problemText('driver-hangs');
+export const noFileText = problemText('device-file-missing');
+const lostText = problemText('gpu-fell-off');
 
 /** The Xid errors after which a card needs a reset (docs.nvidia.com/deploy/xid-errors). Any program can cause others, such as 13 and 31. */
 const seriousXids: Readonly<Record<string, string>> = {
@@ -65,20 +65,18 @@ async function query(host: Host, ...more: readonly string[]) {
 /** Explains why nvidia-smi did not list a card. */
 async function whyUnlisted(host: Host, listing: { exitCode: number; output: string }): Promise<string> {
   const { exitCode, output } = listing;
-  if (isMissing(listing)) return 'it has no driver: run "clusterctl gpu enable"';
+  if (isMissing(listing)) return problemText('driver-missing');
   if (wasKilled(listing)) return hangText;
-  if (/version mismatch/i.test(output)) return `driver/library version mismatch after an update: ${reboot}`;
+  if (/version mismatch/i.test(output)) return problemText('driver-mismatch');
   if (/Failed to initialize NVML|libnvidia-ml/.test(output) && exitCode !== 9)
-    return `nvidia-smi failed (${oneLine(output).slice(0, 80)}): ${reboot}`;
+    return problemText('driver-fails', { output: oneLine(output).slice(0, 80) });
   if (exitCode !== 9) return lostText;
   // The fifth byte is the value (efivarfs).
   const secureBoot = await host.readFile(
     '/sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c',
   );
   const key = (await host.readFile(ubuntuKey)) === undefined ? '/var/lib/dkms/mok.pub' : ubuntuKey;
-  return secureBoot?.[4] === 1
-    ? `Secure Boot rejects the driver until you enrol its key: at the machine, run "mokutil --import ${key}", choose a password, reboot, and select "Enroll MOK"`
-    : `its driver is not loaded: ${reboot}. If that does not help, run "dkms status"`;
+  return secureBoot?.[4] === 1 ? problemText('driver-unsigned', { key }) : problemText('driver-not-loaded');
 }
 
 /** The device file and the model of each card that the kernel driver knows, by PCI address. nvidia-smi numbers the cards differently. */
@@ -109,7 +107,10 @@ async function xidErrors(host: Host, sinceS: number): Promise<ReadonlyMap<string
   );
   const errors = [...stdout.matchAll(new RegExp(pattern, 'gm'))].toReversed();
   return new Map(
-    errors.map(([, slot, xid = '']) => [busFrom(`${slot}.0`), `Xid ${xid} (${seriousXids[xid]}): ${reboot}`]),
+    errors.map(([, slot, xid = '']) => [
+      busFrom(`${slot}.0`),
+      problemText('gpu-xid', { xid, meaning: seriousXids[xid] ?? '' }),
+    ]),
   );
 }
 

@@ -2,7 +2,7 @@
 import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
-import { oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/one-line.ts';
 
 /** A process that the driver lists as computing. */
 export interface Client {

@@ -41,7 +41,7 @@ export class K3sAgent {
     // A k3s that starts while all servers are down would join them when they return.
     const anyServer = server ?? holdersOf(view, roles.server)[0]?.member;
     const skew = anyServer && !running ? skewOf(versionOf(own.member), versionOf(anyServer)) : undefined;
-    if (skew !== undefined) throw new ServiceError('version-skew', skew, { isPermanent: true });
+    if (skew !== undefined) throw new ServiceError(skew, { isPermanent: true });
     if (isLeaving && !running)
       throw new Waiting('ready', "k3s has stopped: this node's role is being unassigned");
     const joins = server ? urlOf(server.ip) : joinLineOf(config);

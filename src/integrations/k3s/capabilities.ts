@@ -2,6 +2,7 @@
 
 import type { Host } from '../../host/host.ts';
 import type { Capability } from '../../model/facts.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { roles } from './names.ts';
@@ -34,9 +35,7 @@ export function idleReason(view: ClusterView): string | undefined {
   if (able.length === 0) return missingK3s().message;
   const problems = able.map(member => versionProblem(view, member));
   const [first] = problems;
-  return problems.includes(undefined)
-    ? 'the leader has not assigned any roles yet: run "clusterctl operations" to see its progress'
-    : first;
+  return problems.includes(undefined) ? problemText('no-k3s-roles') : first;
 }
 
 /**
@@ -54,7 +53,7 @@ export async function absence(
     if (own.capabilities.includes('k3s-node')) return versionProblem(view, own);
     if ((await host.which('k3s')) === undefined) return missingK3s().message;
     if (await isOthers(host, markFile)) return foreignK3s().message;
-    return 'k3s was installed after the agent started: run "systemctl restart node-agent"';
+    return problemText('agent-restart-needed', { software: 'k3s' });
   };
   const detail = await whyUnable();
   return detail === undefined

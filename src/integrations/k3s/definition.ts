@@ -4,8 +4,10 @@ import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { tryRun } from '../../host/run-checked.ts';
 import { service } from '../../model/k3s.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
-import type { Definition, Warning } from '../../reconcile/definition.ts';
+import type { Definition } from '../../reconcile/definition.ts';
 import { checkpointsFixedIn } from './limits.ts';
 import { folders, isImageArchive, serverToken } from './names.ts';
 import { templateWarnings } from './node/power-cut.ts';
@@ -16,7 +18,7 @@ export const k3s: Definition = {
   key: serverToken,
   software: {
     aboutEnabled: '`auto` uses k3s if it is installed.',
-    notInstalled: 'no usable k3s binary was found. Run "apt-get install clusteros-k3s"',
+    notInstalled: newProblem('k3s-required'),
     version,
     warnings: async (host, timeoutMs) => [
       ...runtimeWarnings(versionFrom((await version(host)) ?? '')),
@@ -37,45 +39,29 @@ async function version(host: Host): Promise<string | undefined> {
 }
 
 /** No setting closes these holes. The k3s of a ClusterOS release does not have them. */
-function runtimeWarnings(own: Version | undefined): readonly Warning[] {
-  if (own && isUnmaintained(own))
-    return [[`k3s v1.${own.minor} gets no more security fixes`, 'see "Upgrade k3s" in kubernetes.md']];
+function runtimeWarnings(own: Version | undefined): readonly Problem[] {
+  if (own && isUnmaintained(own)) return [newProblem('k3s-unmaintained', { minor: own.minor })];
   const fixed = own && checkpointsFixedIn[`1.${own.minor}`];
   if (!fixed || own.patch >= fixed) return [];
-  return [
-    [
-      "a user's image can read every file of this machine (CVE-2026-53489)",
-      `install k3s v1.${own.minor}.${fixed} or later`,
-    ],
-  ];
+  return [newProblem('checkpoint-hole', { version: `v1.${own.minor}.${fixed}` })];
 }
 
 /** Only root can read the k3s folders. */
-function cannotCheck(what: string): (error: unknown) => readonly Warning[] {
-  return error => [[`cannot check ${what}: ${messageOf(error)}`, 'run this command as root']];
+function cannotCheck(what: string): (error: unknown) => readonly Problem[] {
+  return error => [newProblem('cannot-check', { what, cause: messageOf(error) })];
 }
 
 /** Without this check, a missing default route would go unnoticed until a pod needs a service address. */
-async function routeWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
+async function routeWarnings(host: Host, timeoutMs: number): Promise<readonly Problem[]> {
   const routes = await tryRun(host, 'ip', ['route', 'show', 'default'], { timeoutMs });
   // Lines that do not begin with "default", such as "unreachable default", are routes that reject packets.
   if (routes === undefined || /^default/m.test(routes)) return [];
-  return [
-    [
-      'no default route, so service addresses may be unreachable',
-      'add a default route, through a dummy interface if necessary (docs.k3s.io, airgap)',
-    ],
-  ];
+  return [newProblem('route-missing')];
 }
 
 /** Without internet access, k3s needs local image archives, or a private registry that is listed in registries.yaml. */
-async function imageWarnings(host: Host): Promise<readonly Warning[]> {
+async function imageWarnings(host: Host): Promise<readonly Problem[]> {
   if ((await host.listFolder(folders.images)).some(isImageArchive)) return [];
   if ((await host.readFile(`${folders.etc}/registries.yaml`)) !== undefined) return [];
-  return [
-    [
-      `no container images in ${folders.images}, so k3s will download them`,
-      `without internet access, copy k3s-airgap-images-*.tar.zst from the same k3s release to ${folders.images}`,
-    ],
-  ];
+  return [newProblem('images-missing', { folder: folders.images })];
 }

@@ -1,6 +1,7 @@
 // The Kubernetes integration: wires up its components and handles requests from other members.
 
 import { service } from '../../model/k3s.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { Datastore, Integration } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
@@ -11,7 +12,7 @@ import { idleReason, k3sCapabilities } from './capabilities.ts';
 import { settingsValidator } from './config/settings-check.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
 import { withdrawK3s } from './datastore/release-role.ts';
-import { k3sDisruptions, k3sWork } from './leader/availability.ts';
+import { k3sContinuity, k3sDisruptions, k3sWork } from './leader/availability.ts';
 import { decideK3s, forgetRefusal, removalRefusal } from './leader/decide.ts';
 import { caSecret, recoverParts, roles, serverToken } from './names.ts';
 import { PodShare } from './node/pod-share.ts';
@@ -64,6 +65,7 @@ export function k3sIntegration(
       const text = removalRefusal(view, node);
       return text === undefined ? undefined : { text, isPermanent: true };
     },
+    continuity: k3sContinuity,
     workLeft: k3sWork,
     disruptions: k3sDisruptions,
     datastore,
@@ -76,7 +78,7 @@ export function k3sIntegration(
       'k3s.hasRole': async (_host, { token }, asker) => hasRole(nodeRoles.lastView, asker, token),
       ...backupRequests(kube.objects, counterparts),
       ...operatorRequests(markFile, kube.objects, () => {
-        if (!nodeRoles.lastView) throw new Error('the agent has just started: try again in a moment');
+        if (!nodeRoles.lastView) throw new Error(problemText('agent-starting'));
         return { ...nodeRoles.lastView, nowMs: nowMs(), wallMs: wallMs() };
       }),
     },

@@ -90,3 +90,6 @@ export const objectKibMax = 128;
 export const k3sMemoryGibMax = 4;
 /** How long after its grace period a forced drain still waits for a pod. The kubelet needs seconds to kill it and unmount its volumes. */
 export const podOverdueMs = 60_000;
+
+/** From this start in a row on, k3s counts as failing until it is ready. */
+export const crashLoopStarts = 3;

@@ -3,8 +3,10 @@
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { service } from '../../model/k3s.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import { failedWith, withProblems } from '../../model/report.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -19,6 +21,7 @@ import { agentParts, caSecret, files, roles, serverParts, serverToken } from './
 import { certificateProblem } from './node/certificates.ts';
 import { type Installation, isOf, readInstallation } from './node/installation-record.ts';
 import type { Means } from './node/local-k3s.ts';
+import { PolicyWatch } from './node/network-policies.ts';
 import { syncFiles } from './node/power-cut.ts';
 import { isRunning, stopWithContainers } from './node/service-unit.ts';
 import { reportWith } from './reports.ts';
@@ -36,6 +39,7 @@ export class NodeRoles implements RoleGroup {
   readonly #retry: Retry;
   readonly #server: K3sServer;
   readonly #agent: K3sAgent;
+  readonly #policies = new PolicyWatch();
   #last: ServiceReport | undefined;
   #lastView: ClusterView | undefined;
 
@@ -85,8 +89,7 @@ export class NodeRoles implements RoleGroup {
       if (error instanceof Waiting)
         return [reportWith(own, { state: 'starting', step: error.part, detail: oneLine(error.detail) })];
       const step = recovery?.steps.find(({ state }) => state !== 'done')?.name ?? 'configure';
-      const { reason, message: detail } = serviceErrorFrom(error);
-      return [reportWith(own, { state: 'failing', step, reason, detail })];
+      return [reportWith(own, { ...failedWith(error), step })];
     }
   }
 
@@ -115,9 +118,13 @@ export class NodeRoles implements RoleGroup {
       ...(isServer && (await serverFacts(host, view, markFile))),
       ...(nodeOf(view, view.self.id)?.drain && drainProgress(await ownStatus(view, counterparts))),
     });
-    if (report.state !== 'ready' || report.detail !== '') return report;
-    const detail = await certificateProblem(host, isServer ? 'server' : 'agent', view.wallMs);
-    return detail === undefined ? report : { ...report, reason: 'certificates-end', detail };
+    if (report.state !== 'ready') return report;
+    const kind = isServer ? 'server' : 'agent';
+    return withProblems(
+      report,
+      await this.#policies.problem(host, kind, view.nowMs),
+      await certificateProblem(host, kind, view.wallMs),
+    );
   }
 
   /** Returns this machine's installation record for this cluster. If the Kubernetes cluster was discarded, moves the k3s data aside. */
@@ -165,7 +172,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
 /** Returns the progress of a drain. A draining member reports this progress instead of `ready`. */
 function drainProgress(status: Awaited<ReturnType<typeof ownStatus>>): Partial<ServiceReport> {
   const draining = (detail: string) => ({ state: 'draining' as const, detail: oneLine(detail) });
-  const unknown = (detail: string) => ({ ...draining(detail), reason: 'pods-unknown' });
+  const unknown = (why: string) => ({ ...draining(''), problems: [newProblem('pods-unknown', { why })] });
   if (!status) return unknown('cannot list the pods on this node: the coordinator is not responding');
   if (!status.isCordoned) return unknown('node has not been cordoned yet');
   if (status.podsLeft.length === 0) return { state: 'drained' };

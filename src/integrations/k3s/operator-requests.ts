@@ -6,8 +6,9 @@ import type { Host } from '../../host/host.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { kubeconfigOf } from '../../model/kubeconfig.ts';
 import { tenantsIn } from '../../model/namespaces.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { AnswerTo } from '../../model/requests.ts';
-import { ServiceError } from '../../model/service-error.ts';
+import { unexpected } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Objects } from './api/objects.ts';
@@ -59,7 +60,7 @@ async function filesIn(host: Host, folder: string): Promise<readonly File[]> {
   const args = [folder, '-maxdepth', '1', '-type', 'f', '-printf', '%f\\t%s\\t%T@\\n'];
   const stdout = await runChecked(host, 'find', args, {
     timeoutMs: commandTimeoutMs,
-    explain: ({ stderr }) => new ServiceError('unexpected', `cannot read ${folder}: ${stderr}`),
+    explain: ({ stderr }) => unexpected(`cannot read ${folder}: ${stderr}`),
   });
   const files = [...stdout.matchAll(/^(.*)\t(.*)\t(.*)$/gm)].map(([, name = '', bytes, at]) => {
     return { name, bytes: Number(bytes), atMs: Math.round(Number(at) * 1000) };
@@ -70,7 +71,7 @@ async function filesIn(host: Host, folder: string): Promise<readonly File[]> {
 /** @param name snapshot name prefix, to which k3s appends the node name and a timestamp; empty for the k3s default */
 async function saveSnapshot(host: Host, name: string): Promise<void> {
   if (!/^([a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?)?$/.test(name))
-    throw new Error('invalid snapshot name: use lowercase letters, digits and "-"');
+    throw new Error(problemText('snapshot-name-invalid'));
   const args = ['etcd-snapshot', 'save', ...(name === '' ? [] : ['--name', name])];
   await runChecked(host, 'k3s', args, {
     timeoutMs: snapshotTimeoutMs,

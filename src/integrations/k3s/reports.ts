@@ -8,5 +8,5 @@ export function reportWith(
   { role, token }: Pick<ServiceReport, 'role' | 'token'>,
   change: Partial<ServiceReport>,
 ): ServiceReport {
-  return { service, role, token, state: 'ready', step: '', reason: '', detail: '', ...change };
+  return { service, role, token, state: 'ready', step: '', detail: '', ...change };
 }

@@ -1,4 +1,7 @@
 // Parses k3s versions such as `v1.34.9+k3s1`. Detects unsupported versions, version skew and a known flannel bug.
+
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import { shipped } from '../../model/shipped.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { flannelFixedIn } from './limits.ts';
@@ -35,13 +38,12 @@ export function compareVersions(a: Version, b: Version): number {
  * Explains why a kubelet at version `own` cannot join a server at version `server`; undefined if the versions are compatible. The kubelet may
  * be up to three minor versions older, but never newer (kubernetes.io, version skew policy).
  */
-export function skewOf(own: Version | undefined, server: Version | undefined): string | undefined {
+export function skewOf(own: Version | undefined, server: Version | undefined): Problem | undefined {
   if (!own || !server) return undefined;
   const text = (version: Version) => `v1.${version.minor}.${version.patch}`;
-  if (own.minor > server.minor)
-    return `k3s ${text(own)} on this node is newer than ${text(server)} on the servers: update the servers first`;
+  if (own.minor > server.minor) return newProblem('version-skew', { own: text(own), server: text(server) });
   if (own.minor < server.minor - 3)
-    return `k3s ${text(own)} on this node is more than three minor versions older than ${text(server)} on the servers: update k3s`;
+    return newProblem('version-too-old', { own: text(own), server: text(server) });
   return undefined;
 }
 
@@ -49,11 +51,8 @@ export function skewOf(own: Version | undefined, server: Version | undefined): s
 export function unsupportedText(version: Version | undefined): string | undefined {
   if (!version || supportedMinors.includes(version.minor)) return undefined;
   const supported = `v1.${supportedMinors[0]} to v1.${supportedMinors.at(-1)}`;
-  const fix =
-    version.minor < (supportedMinors[0] ?? 0)
-      ? 'install a newer k3s'
-      : 'upgrade ClusterOS, or install an older k3s';
-  return `k3s v1.${version.minor}.${version.patch} is not supported (supported versions: ${supported}): ${fix}`;
+  const code = version.minor < (supportedMinors[0] ?? 0) ? 'version-unsupported' : 'version-unknown';
+  return problemText(code, { own: `v1.${version.minor}.${version.patch}`, supported });
 }
 
 export const isUnmaintained = ({ minor }: Version): boolean => minor < oldestMaintained;

@@ -5,6 +5,7 @@ import { hasJoined, reportOf } from '../../model/joins.ts';
 import { type K3sSettings, service, settingsIn } from '../../model/k3s.ts';
 import type { OperationKind } from '../../model/operations.ts';
 import { isDeparting, runningOperations } from '../../model/operations.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
 import { isLaptop } from '../../model/tags.ts';
@@ -79,7 +80,7 @@ export function versionProblem(
   const own = versionOf(member);
   const least = versionFrom(minimumVersion);
   return own && least && compareVersions(own, least) < 0
-    ? `k3s is older than ${minimumVersion}, the minimum version in "clusterctl config show": update k3s`
+    ? problemText('version-below-minimum', { minimum: minimumVersion })
     : unsupportedText(own);
 }
 

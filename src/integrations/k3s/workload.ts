@@ -1,6 +1,6 @@
 // Lists the pods and the services for the page and `clusterctl top`. Everybody sees them, so they have no text that a program in a pod wrote.
 import { z } from 'zod';
-import { oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/one-line.ts';
 import type { Pod, Service, Workload } from '../../model/workload.ts';
 import type { Kube, KubeNode } from './api/kube-client.ts';
 import { metadataShape, objectShape } from './api/objects.ts';

@@ -1,11 +1,14 @@
 // Mounts the volume, and exports it with the kernel's NFS server. The units are in /run, so a machine never serves at boot by itself.
+
 import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
 import { evictUsers } from '../../host/port-holders.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { controlPlane, keepUnits, systemctl } from '../../host/systemd.ts';
 import { nfsPort, serviceIp } from '../../model/home.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 
 /** Only root can enter this folder. */
@@ -162,10 +165,7 @@ export async function startServer(host: Host): Promise<void> {
   await unmuteServer(host);
   await stopIdleServer(host);
   if ((await runningAmong(host, distributionUnits)).length > 0)
-    throw new ServiceError(
-      'unit-failed',
-      'another NFS server is running: run "systemctl stop nfs-server nfsdcld"',
-    );
+    throw new ServiceError(newProblem('other-nfs-server'));
   if (!(await hasThreads(host)) && (await runningAmong(host, [serverUnit])).length > 0)
     await systemctl(host, 'stop', serverUnit, clientsUnit);
   await evictUsers(host, [nfsPort]);
@@ -191,4 +191,13 @@ export async function muteServer(host: Host): Promise<void> {
 /** @throws ServiceError */
 export async function unmuteServer(host: Host): Promise<void> {
   await runChecked(host, 'nft', [unmuting]);
+}
+
+/** Whether XFS has shut the volume down. It then answers every stat(2) with EIO (xfs_vn_getattr), until it is mounted again. */
+export async function hasShutDown(host: Host): Promise<boolean> {
+  const { stderr } = await host.run('stat', ['--format=%i', volumeFolder], {
+    timeoutMs: commandTimeoutMs,
+    env: { LC_ALL: 'C' },
+  });
+  return stderr.includes('Input/output error');
 }

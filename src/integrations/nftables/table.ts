@@ -6,7 +6,8 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { runChecked, succeeds } from '../../host/run-checked.ts';
 import { systemctl } from '../../host/systemd.ts';
-import { ServiceError } from '../../model/service-error.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
+import { ServiceError, unexpected } from '../../model/service-error.ts';
 import { table } from './ruleset.ts';
 import { storageInputChain } from './storage-rules.ts';
 
@@ -59,13 +60,10 @@ export class Table {
       this.#loaded = { script, listing: stdout };
       return;
     }
-    const [why, fix] = isMissing(outcome)
-      ? ['nft is not installed', 'run "apt-get install nftables"']
-      : [
-          `nft failed (${stderr.split('\n')[0]?.replace(/^.*Error: /, '')})`,
-          'run the agent as root, on a kernel with nf_tables',
-        ];
-    throw new ServiceError('firewall-off', `the cluster's ports are open to the LAN because ${why}: ${fix}`);
+    const output = stderr.split('\n')[0]?.replace(/^.*Error: /, '') ?? '';
+    throw new ServiceError(
+      isMissing(outcome) ? newProblem('nft-missing') : newProblem('firewall-off', { output }),
+    );
   }
 
   /** Saves `script` for the next boot. */
@@ -93,7 +91,6 @@ export async function removeTable(host: Host): Promise<void> {
     timeoutMs: commandTimeoutMs,
     input: `table ${table}\ndelete table ${table}\n`,
     isHarmless: isMissing,
-    explain: ({ stderr }) =>
-      new ServiceError('unexpected', `cannot delete the nftables table "${table}": ${stderr}`),
+    explain: ({ stderr }) => unexpected(`cannot delete the nftables table "${table}": ${stderr}`),
   });
 }

@@ -1,4 +1,6 @@
 // Declares the SLURM integration to the agent.
+
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Definition } from '../../reconcile/definition.ts';
 import { slurmVersion } from './capabilities.ts';
@@ -9,13 +11,13 @@ export const slurm: Definition = {
   key: mungeKey,
   software: {
     aboutEnabled: '`auto` uses SLURM if it is installed.',
-    notInstalled: 'slurmctld and slurmd are not installed. Run "apt-get install slurm-wlm munge"',
+    notInstalled: newProblem('slurm-required'),
     prerequisites: ['munge'],
     version: slurmVersion,
     warnings: async host => {
       const { vulnerabilitiesOn } = await import('./vulnerabilities.ts');
       return await vulnerabilitiesOn(host).catch(error => [
-        [`cannot check for known vulnerabilities: ${messageOf(error)}`, 'run "dpkg --audit"'],
+        newProblem('vulnerabilities-unknown', { cause: messageOf(error) }),
       ]);
     },
   },

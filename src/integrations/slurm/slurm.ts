@@ -4,14 +4,13 @@ import { dirname } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import { agentUnit, isRestarting } from '../../host/systemd.ts';
-
+import { oneLine } from '../../model/one-line.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { oneLine } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Integration } from '../../reconcile/controller.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
 import { assignmentMark } from './accounting/database.ts';
-import { accountsPiece, restoreAccounts } from './accounting/transfer.ts';
+import { accountsPiece, dumpAccounts, restoreAccounts } from './accounting/transfer.ts';
 import { slurmCapabilities, slurmFacts } from './capabilities.ts';
 import { failoverMs } from './config/node-resources.ts';
 import { accountingFromStart, pendingAccounting, settingsValidator } from './config/settings-check.ts';
@@ -29,7 +28,7 @@ import { WorkerGroup } from './groups/worker-group.ts';
 import { credentialFor, runningKeyHash } from './machine/munge.ts';
 import { QueueUsers } from './machine/user-check.ts';
 import { service } from './names.ts';
-import { slurmDisruptions, slurmWork } from './plan/availability.ts';
+import { slurmContinuity, slurmDisruptions, slurmWork } from './plan/availability.ts';
 import { controllerAssignment } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
 import { GpuUses } from './reports/gpu-use.ts';
@@ -68,6 +67,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       ...pendingAccounting(view),
       ...decideSlurm(view, failoverMs(view)),
     ],
+    continuity: slurmContinuity,
     workLeft: slurmWork,
     disruptions: slurmDisruptions,
     exclusiveRole: {
@@ -94,8 +94,9 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.launches': launchesBefore,
       'slurm.takeover': (host, { token }) => takeoverAfter(host, parts.takenFile, token),
       'slurm.handInJob': (host, job) => acceptJob(host, parts.takenFile, job),
-      'slurm.accounts': (host, { offset }) =>
-        accountsPiece(host, offset, parts.accounting, () => takenBy(host, parts.takenFile)),
+      'slurm.accounts': (host, { offset }) => accountsPiece(host, offset),
+      'slurm.dumpAccounts': host =>
+        dumpAccounts(host, parts.accounting, () => takenBy(host, parts.takenFile)),
       'slurm.restoreAccounts': (host, { from }) =>
         parts.accounting.run(() => restoreAccounts(host, from, parts.counterparts)),
       ...reportRequests(gpuUses, options.wallMs),
@@ -126,5 +127,5 @@ async function releaseController(
   const hasLease = async () => view.roleLease.leftMs() > 0;
   const lost = await endServing(host, parts, mark, hasLease);
   await parts.copies.release();
-  return { service, role, token, state: 'released', step: '', reason: '', detail: oneLine(lost ?? '') };
+  return { service, role, token, state: 'released', step: '', detail: oneLine(lost ?? '') };
 }

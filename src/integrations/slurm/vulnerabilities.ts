@@ -1,7 +1,8 @@
 // The known security faults that a distribution's SLURM and munge may have.
 import type { Host } from '../../host/host.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { byVersion, shipped } from '../../model/shipped.ts';
-import type { Warning } from '../../reconcile/definition.ts';
 import { installedOn } from '../apt/apt.ts';
 import { slurmVersion } from './capabilities.ts';
 
@@ -16,27 +17,20 @@ const mungeBackports = [
 const slurmFixedIn = '26.05.5';
 
 /** Says what is wrong with this version of the package `munge`; undefined if nothing is. Pure. */
-export function mungeFault(version: string): string | undefined {
+export function mungeFault(version: string): Problem | undefined {
   const isFixed = byVersion(version, mungeFixedIn) >= 0 || mungeBackports.some(each => each.test(version));
-  return isFixed
-    ? undefined
-    : `munge ${version} lets any user forge the credentials of root (CVE-2026-25506)`;
+  return isFixed ? undefined : newProblem('munge-unpatched', { version });
 }
 
-export const updateMunge = 'run "apt-get update && apt-get install munge"';
-
 /** For `doctor`. @throws ServiceError */
-export async function vulnerabilitiesOn(host: Host): Promise<readonly Warning[]> {
+export async function vulnerabilitiesOn(host: Host): Promise<readonly Problem[]> {
   if (!(await host.which('dpkg-query'))) return [];
   const installed = await installedOn(host);
-  const warnings: Warning[] = [];
+  const warnings: Problem[] = [];
   const version = await slurmVersion(host);
   if (version && !installed.has(shipped.slurm.package) && byVersion(version, slurmFixedIn) < 0)
-    warnings.push([
-      `this SLURM lacks the security patches of ${shipped.slurm.package}, so a user may be able to become root`,
-      'see "Replace the SLURM of the distribution" in software.md',
-    ]);
+    warnings.push(newProblem('slurm-unpatched'));
   const fault = mungeFault(installed.get('munge')?.version ?? mungeFixedIn);
-  if (fault !== undefined) warnings.push([fault, updateMunge]);
+  if (fault !== undefined) warnings.push(fault);
   return warnings;
 }

@@ -3,6 +3,8 @@
 // another server.
 // Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error messages from Tailscale's issue tracker.
 import { z } from 'zod';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem, wordsOf } from '../../model/problems/catalogue.ts';
 import { apiMessageLengthMax, apiTimeoutMs, authKeyLifeS, keyDescriptionLengthMax } from './limits.ts';
 
 export const tailscaleApi = 'https://api.tailscale.com';
@@ -54,8 +56,9 @@ export class AuthKeyError extends Error {
   /** One-line description of the fix. */
   readonly fix: string;
 
-  constructor(reason: AuthKeyError['reason'], message: string, fix: string) {
-    super(message);
+  constructor(reason: AuthKeyError['reason'], problem: Problem) {
+    const { text, fix } = wordsOf(problem);
+    super(text);
     this.reason = reason;
     this.fix = fix;
   }
@@ -94,11 +97,7 @@ export async function createAuthKey({
     what: 'an access token',
     signal,
     refusal: (host, detail) =>
-      new AuthKeyError(
-        'bad-client',
-        `${host} rejected the OAuth client (${detail})`,
-        'create an OAuth client with the auth_keys scope in the admin console, and set its ID and secret as TAILSCALE_OAUTH_CLIENT_ID and TAILSCALE_OAUTH_CLIENT_SECRET',
-      ),
+      new AuthKeyError('bad-client', newProblem('oauth-client-rejected', { host, why: detail })),
   });
   const create = { reusable: false, ephemeral: false, preauthorized: isPreauthorized, tags };
   return post(`${base}/tailnet/-/keys`, {
@@ -112,19 +111,19 @@ export async function createAuthKey({
     what: 'a key',
     signal,
     refusal: (host, detail, status) => {
-      const message = `${host} refused to create a key (${detail})`;
+      const args = { host, why: detail };
       if (/\btags?\b/i.test(detail)) {
         const has = token.tags === '' ? '' : `; this client has ${token.tags}`;
-        const fix = `in the admin console, give the OAuth client exactly the requested tags (${tags.join(', ')}) or a tag that owns them, and list the tags in tagOwners in the tailnet policy${has}`;
-        return new AuthKeyError('tag-not-owned', message, fix);
+        return new AuthKeyError(
+          'tag-not-owned',
+          newProblem('oauth-tags', { ...args, tags: tags.join(', '), has }),
+        );
       }
       if (status === 401 || status === 403) {
         const has = token.scope === '' ? '' : `; this client has ${token.scope}`;
-        const fix = `in the admin console, give the OAuth client the auth_keys (write) scope${has}`;
-        return new AuthKeyError('missing-scope', message, fix);
+        return new AuthKeyError('missing-scope', newProblem('oauth-scope', { ...args, has }));
       }
-      const fix = 'run "tailscale-auth --dry-run" to check the requested tags';
-      return new AuthKeyError('refused', message, fix);
+      return new AuthKeyError('refused', newProblem('key-not-created', args));
     },
   });
 }
@@ -158,14 +157,13 @@ async function post<Shape extends z.ZodType>(
     const { message } = ((error as Error).cause ?? error) as Error;
     throw new AuthKeyError(
       'unavailable',
-      `cannot reach ${host} (${message})`,
-      `check this machine's internet connection and DNS with "tailscale netcheck", and check its clock (currently ${new Date().toISOString()})`,
+      newProblem('tailscale-api-unreachable', { host, why: message, now: new Date().toISOString() }),
     );
   }
   const detail = errorDetail(status, text);
   if (status === 429 || status >= 500) {
-    const why = status === 429 ? 'is rate-limiting requests' : 'returned a server error';
-    throw new AuthKeyError('unavailable', `${host} ${why} (${detail})`, 'wait a few minutes, then try again');
+    const how = status === 429 ? 'is rate-limiting requests' : 'returned a server error';
+    throw new AuthKeyError('unavailable', newProblem('tailscale-api-busy', { host, how, why: detail }));
   }
   if (status !== 200) throw refusal(host, detail, status);
   try {
@@ -174,8 +172,7 @@ async function post<Shape extends z.ZodType>(
     // Do not show the response: it may contain a secret in an unknown format.
     throw new AuthKeyError(
       'unavailable',
-      `${host} sent an invalid response (${text.length} bytes): expected ${what}`,
-      'check the API URL, and make sure that a captive portal or proxy is not intercepting the request',
+      newProblem('tailscale-api-invalid', { host, bytes: text.length, what }),
     );
   }
 }

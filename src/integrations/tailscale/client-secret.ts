@@ -1,6 +1,8 @@
 // Parses an OAuth client secret. As in Tailscale's own programs, options can be appended to the secret:
 // "tskey-client-…?ephemeral=false&preauthorized=true" (tailscale.com/kb/1215). The options apply when a key is created, and are not part of
 // the secret.
+
+import { problemText } from '../../model/problems/catalogue.ts';
 import { isPrivateWay } from './auth-key.ts';
 
 export interface ClientSecret {
@@ -17,13 +19,11 @@ export function problemOfClientSecret(text: string): string | undefined {
   for (const [name, value] of options) {
     if (name === 'baseURL') {
       if (!isPrivateWay(value)) return 'has a baseURL option that is not an https URL';
-    } else if (name !== 'ephemeral' && name !== 'preauthorized')
-      return 'has an unknown option after the "?": use ephemeral, preauthorized or baseURL';
+    } else if (name !== 'ephemeral' && name !== 'preauthorized') return problemText('secret-option-unknown');
     else if (value !== 'true' && value !== 'false')
       return `has an invalid value for ${name}, which must be true or false`;
   }
-  if (options.get('ephemeral') === 'true')
-    return 'has ephemeral=true, so Tailscale would delete the node whenever it is offline: use ephemeral=false';
+  if (options.get('ephemeral') === 'true') return problemText('secret-ephemeral');
   return undefined;
 }
 

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem, wordsOf } from '../../model/problems/catalogue.ts';
 import { localApiTimeoutMs, shownAnswerLength } from './limits.ts';
 import { type Prefs, prefsShape, type Status, statusShape, whoIsShape } from './schemas.ts';
 import type { Stage } from './stage.ts';
@@ -19,9 +21,10 @@ export class LocalApiError extends Error {
   /** HTTP status, if there was a response. */
   readonly status: number | undefined;
 
-  constructor(name: Stage['name'], message: string, fix: string, status?: number) {
-    super(message);
-    this.stage = { name, text: message, fix, addresses: [] };
+  constructor(name: Stage['name'], problem: Problem, status?: number) {
+    const words = wordsOf(problem);
+    super(words.text);
+    this.stage = { name, ...words, addresses: [] };
     this.status = status;
   }
 }
@@ -74,9 +77,6 @@ export function tailscaleLocalApi(socket: string = defaultSocket): LocalApi {
   };
 }
 
-const seeLog =
-  'check "journalctl -u tailscaled -n 30"; if tailscaled is hung, run "systemctl restart tailscaled"';
-
 async function get<T extends z.ZodType>(socketPath: string, path: string, shape: T): Promise<z.infer<T>> {
   const what = `the ${path.split('?')[0]} request`;
   const signal = AbortSignal.timeout(localApiTimeoutMs);
@@ -97,44 +97,38 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
     if (signal.aborted)
       throw new LocalApiError(
         'not-answering',
-        `tailscaled at ${socketPath} did not respond to ${what} within ${localApiTimeoutMs / 1000} s`,
-        seeLog,
+        newProblem('tailscaled-silent', {
+          what: `tailscaled at ${socketPath} did not respond to ${what} within ${localApiTimeoutMs / 1000} s`,
+        }),
       );
     throw unreachable(socketPath, error as NodeJS.ErrnoException);
   }
   const shown = answer.replace(/\s+/g, ' ').trim().slice(0, shownAnswerLength) || '(empty)';
   if (status !== 200) {
     const message = `tailscaled at ${socketPath} responded to ${what} with HTTP ${status}: ${shown}`;
-    if (status === 401 || status === 403) throw new LocalApiError('denied', message, asRoot, status);
-    throw new LocalApiError('not-answering', message, seeLog, status);
+    if (status === 401 || status === 403)
+      throw new LocalApiError('denied', newProblem('tailscaled-denied', { what: message }), status);
+    throw new LocalApiError('not-answering', newProblem('tailscaled-silent', { what: message }), status);
   }
   try {
     return shape.parse(JSON.parse(answer));
   } catch (error) {
     const issue = error instanceof z.ZodError ? error.issues[0] : undefined;
     const why = issue ? `${issue.path.join('.')}: ${issue.message}` : `not valid JSON: ${shown}`;
-    throw new LocalApiError(
-      'not-answering',
-      `unexpected response from tailscaled to ${what} (${why})`,
-      'check the version with "tailscale version": ClusterOS supports 1.80 to 1.102',
-    );
+    throw new LocalApiError('not-answering', newProblem('tailscaled-unreadable', { what, why }));
   }
 }
 
-const asRoot = 'run this command as root';
-
 function unreachable(socket: string, { code, message }: NodeJS.ErrnoException): LocalApiError {
   if (code === 'ENOENT' || code === 'ENOTDIR')
-    return new LocalApiError(
-      'no-socket',
-      `tailscaled is not running: socket ${socket} does not exist`,
-      'install tailscale and run "systemctl enable --now tailscaled"; if it uses a different socket, set the path with --socket or integrations.tailscale.socket',
-    );
+    return new LocalApiError('no-socket', newProblem('tailscaled-missing', { socket }));
   if (code === 'EACCES' || code === 'EPERM')
-    return new LocalApiError('denied', `cannot access tailscaled at ${socket}: permission denied`, asRoot);
+    return new LocalApiError(
+      'denied',
+      newProblem('tailscaled-denied', { what: `cannot access tailscaled at ${socket}: permission denied` }),
+    );
   return new LocalApiError(
     'not-answering',
-    `tailscaled is not running: nothing is listening on ${socket} (${code ?? message})`,
-    'check "systemctl status tailscaled" and "journalctl -u tailscaled -n 30"',
+    newProblem('tailscaled-stopped', { socket, why: code ?? message }),
   );
 }

@@ -2,6 +2,7 @@
 // operator's settings.
 // The error messages come from cmd/tailscale/cli/up.go and health/warnings.go of tailscale.com v1.102.3, from Tailscale issues about its
 // control server, and from headscale v0.29.2.
+import { newProblem, wordsOf } from '../../model/problems/catalogue.ts';
 
 export interface UpRequest {
   /** File containing the auth key. */
@@ -45,13 +46,13 @@ export function settingsToKeep(refusal: string, args: readonly string[]): string
     /requires mentioning all\s+non-default flags[\s\S]*?\n\s*tailscale up ([^\n]*)/.exec(refusal) ?? [];
   if (line === undefined) return undefined;
   const names = new Set(args.map(nameOf));
-  return wordsOf(line).filter(word => word.startsWith('--') && !names.has(nameOf(word)));
+  return shellWordsOf(line).filter(word => word.startsWith('--') && !names.has(nameOf(word)));
 }
 
 const nameOf = (flag: string) => flag.replace(/^--/, '').split('=')[0] ?? '';
 
 /** Splits a line into words using shell rules, because tailscale prints the flags shell-quoted. */
-function wordsOf(line: string): string[] {
+function shellWordsOf(line: string): string[] {
   const words: string[] = [];
   let word: string | undefined;
   for (const [, single, double, escaped, plain, blank] of line.matchAll(
@@ -79,25 +80,25 @@ const refusals: readonly [RegExp, Refusal][] = [
     /requested tags.*(invalid|not permitted|not owned)|tags? .*(not permitted|invalid)|invalid or not permitted/i,
     {
       reason: 'tag-not-owned',
-      fix: 'use a key that has these tags, or make the user who created the key an owner of the tags (tagOwners in the tailnet policy)',
+      fix: wordsOf(newProblem('auth-key-tags')).fix,
     },
   ],
   [
     /(auth ?key|key|pre-?auth.*key)[^.]*\bexpired/i,
-    { reason: 'key-expired', fix: 'create a new key and set it as TAILSCALE_AUTHKEY' },
+    { reason: 'key-expired', fix: wordsOf(newProblem('auth-key-expired')).fix },
   ],
   [
     /already (been )?used|single-use|has been used/i,
     {
       reason: 'key-used',
-      fix: 'create a new key and set it as TAILSCALE_AUTHKEY, because the old key could be used only once',
+      fix: wordsOf(newProblem('auth-key-used')).fix,
     },
   ],
   [
     /(invalid|unknown|revoked)[^.]*\bkey|\bkey\b[^.]*(not (found|valid|exist)|does not exist|invalid|revoked)|unable to validate/i,
     {
       reason: 'key-unknown',
-      fix: 'check that TAILSCALE_AUTHKEY is complete and was created on the right control server (see TAILSCALE_LOGIN_SERVER), or create a new key',
+      fix: wordsOf(newProblem('auth-key-unknown')).fix,
     },
   ],
 ];

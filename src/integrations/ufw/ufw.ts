@@ -4,6 +4,8 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { isActive, runUnconfined } from '../../host/systemd.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 
 /** `clusterctl init` and `join` create this file with the owner's consent. */
 export const consentFile = '/etc/clusteros/open-ufw';
@@ -14,15 +16,15 @@ export const hasUfw = async (host: Host): Promise<boolean> =>
   (await host.which('ufw')) !== undefined;
 
 /** Says that this machine blocks the members, with the fix for its kind of firewall. @param network contains all members */
-export async function firewallAdvice(host: Host, device: string, network: string): Promise<string> {
+export async function firewallAdvice(host: Host, device: string, network: string): Promise<Problem> {
   const isTailnet = device.startsWith('tailscale');
-  const what = 'keeps the other members from connecting to this machine, so jobs fail';
   if (await hasUfw(host))
-    return `ufw ${what}: run "ufw prepend allow ${isTailnet ? `in on ${device}` : `from ${network}`}"`;
-  const source = isTailnet ? `interface=${device}` : `source=${network}`;
+    return newProblem('ufw-blocks', { source: isTailnet ? `in on ${device}` : `from ${network}` });
   if (await isActive(host, 'firewalld'))
-    return `firewalld ${what}: run "firewall-cmd --permanent --zone=trusted --add-${source}" and "firewall-cmd --reload"`;
-  return `a firewall ${what}: allow all traffic ${isTailnet ? `on ${device}` : `from ${network}`}; "nft list ruleset" shows the rules`;
+    return newProblem('firewalld-blocks', {
+      source: isTailnet ? `interface=${device}` : `source=${network}`,
+    });
+  return newProblem('firewall-blocks', { source: isTailnet ? `on ${device}` : `from ${network}` });
 }
 
 export interface Openings {

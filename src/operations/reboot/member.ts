@@ -4,10 +4,12 @@ import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
+import { oneLine } from '../../model/one-line.ts';
 import { type Reboot, rebootsIn, stepOf } from '../../model/operations.ts';
 import { homeDisruptions, isServed, isStandbyExcused } from '../../model/placement.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import type { Condition, ServiceReport } from '../../model/report.ts';
-import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -79,8 +81,9 @@ function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
     if (obstacle !== undefined)
       return { state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) };
     if (isOnLoopback) {
-      const detail = `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`;
-      throw new ServiceError('cannot-reboot', detail, { isPermanent: true });
+      throw new Error(
+        `the agent on ${view.self.name} listens only on localhost, and leaves its machine alone`,
+      );
     }
     await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
     await host.writeFile(begunFile, name, { mode: 0o600 });
@@ -102,9 +105,8 @@ function rebootGroup(dataDir: string, isOnLoopback: boolean): RoleGroup {
         const change = await advance(host, view, operation);
         return change ? [{ ...report, ...change }] : [];
       } catch (error) {
-        const { reason, message } = serviceErrorFrom(error);
-        const detail = oneLine(`cannot reboot: ${message}`);
-        return [{ ...report, state: 'failing', step: 'reboot', reason, detail }];
+        const problem = newProblem('cannot-reboot', { cause: messageOf(error) });
+        return [{ ...report, state: 'failing', step: 'reboot', problems: [problem] }];
       }
     },
   };

@@ -5,9 +5,10 @@ import { checksRole, passesChecks } from '../../model/checks.ts';
 import { conflictText, upgradeTurn, userOfUptime } from '../../model/claims.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { hasJoined, reportOf } from '../../model/joins.ts';
+import { oneLine } from '../../model/one-line.ts';
 import { type Reboot, rebootSteps, rebootsIn, type SpecOf, stepOf } from '../../model/operations.ts';
-import { hasCondition, type ServiceReport } from '../../model/report.ts';
-import { oneLine } from '../../model/service-error.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
+import { faultOf, hasCondition, reportText, type ServiceReport } from '../../model/report.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import { hourMs, jobsLimitMs, type OperationContext, type Sequence, StepFailure } from '../operation.ts';
 
@@ -121,9 +122,9 @@ function failIfNeeded({ view, services, operation, node }: Situation): void {
 /** @param problem what the member still lacks */
 function failIfBroken({ operation, node }: Situation, problem: string): void {
   if (node.awayMs >= rebootTimeoutMs)
-    throw new StepFailure('not-back', `${node.name} has not come back: check the machine`);
+    throw new StepFailure('not-back', problemText('not-back', { member: node.name }));
   const report = reportOn(operation, node);
-  if (report?.state === 'failing') throw new StepFailure(report.reason, report.detail);
+  if (report?.state === 'failing') throw new StepFailure(faultOf(report) ?? 'unexpected', reportText(report));
   if (hasCondition(report, 'overdue')) throw new StepFailure('not-healthy', problem);
 }
 
@@ -192,7 +193,7 @@ export function problemOf(view: ClusterView, node: ViewNode): string | undefined
     .filter(({ service }) => service !== 'packages')
     .filter(({ role }) => !(isFit && role === checksRole))
     .find(({ state }) => state === 'starting' || state === 'failing');
-  if (unready) return oneLine(`${unready.service} on ${node.name}: ${unready.detail}`);
+  if (unready) return oneLine(`${unready.service} on ${node.name}: ${reportText(unready)}`);
   const silent = view.assignments.find(each => each.node === node.id && !hasJoined(reportOf([node], each)));
   if (silent) return `${node.name} has not reported on its ${silent.service} ${silent.role} role`;
   return isFit ? undefined : `${node.name} has not run its health checks`;

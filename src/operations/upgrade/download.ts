@@ -15,6 +15,7 @@ import {
 import { partOf } from '../../integrations/apt/guarded.ts';
 import { isOlder, offersOf } from '../../integrations/apt/records.ts';
 import { deleteDownloads, removeOldKernels } from '../../integrations/apt/tidy.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import type { Upgrade } from '../../model/state/upgrade.ts';
 import { someOf } from '../../model/text.ts';
@@ -94,9 +95,9 @@ export async function dueOn(host: Host, name: string, upgrade: Upgrade): Promise
   const targets = known.filter(each => !absent.includes(nameIn(each).replace(/:.*/, '')));
   const left = wanted.filter(each => !targets.includes(each)).map(nameIn);
 
-  const note = left.length === 0 ? '' : `cannot download ${someOf(left)}: check the apt sources`;
+  const note = left.length === 0 ? '' : problemText('not-downloaded', { names: someOf(left) });
   if (left.some(each => partOf(each) === 'ClusterOS'))
-    throw new Error(`${note}, and that "make serve" runs if the cluster comes from it`);
+    throw new Error(problemText('release-not-downloaded', { names: someOf(left) }));
   return { targets, changes: await planOf(host, targets), note };
 }
 

@@ -19,8 +19,10 @@ import { deleteDownloads, removeOldKernels } from '../../integrations/apt/tidy.t
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { folders as k3sFolders } from '../../integrations/k3s/names.ts';
 import { isHere } from '../../model/drains.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { Condition, ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
 import { countText } from '../../model/text.ts';
 import { service, upgradeLog, upgradeRoles } from '../../model/upgrade.ts';
@@ -278,7 +280,8 @@ export class MemberSteps implements RoleGroup {
     if (this.#parts.nowMs() - this.#startedAtMs < settleMs) return [[], 'watching the new agent'];
     const gpus = await workingGpus(host, view);
     const formerGpus = Number(await this.#read(host, 'gpus'));
-    if (gpus < formerGpus) return [[], `only ${gpus} of ${formerGpus} GPUs work: run "clusterctl gpu list"`];
+    if (gpus < formerGpus)
+      return [[], problemText('gpus-lost-in-upgrade', { count: gpus, former: formerGpus })];
     const problem = await jobProblem(host, view);
     if (problem !== undefined) return [[], `the test job failed: ${problem}`];
     return [['passed']];

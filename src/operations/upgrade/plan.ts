@@ -5,6 +5,7 @@ import { unsupportedText, versionFrom } from '../../integrations/k3s/versions.ts
 import { releaseOf } from '../../integrations/slurm/plan/versions.ts';
 import { disruptions, type Services } from '../../model/availability.ts';
 import { type Disruption, isEvacuating, isHere } from '../../model/drains.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { Upgrade } from '../../model/state/upgrade.ts';
 import type { Survey } from '../../model/upgrade.ts';
 import { changeShape } from '../../model/upgrade.ts';
@@ -44,7 +45,7 @@ function disagreementIn(changes: readonly Change[]): string | undefined {
   for (const same of groups.values()) {
     const versions = new Set(same.map(({ to }) => to));
     if (versions.size > 1)
-      return `the members would get different versions of ${same[0]?.name} (${[...versions].join(', ')}): give them the same apt source`;
+      return problemText('sources-differ', { name: same[0]?.name ?? '', versions: [...versions].join(', ') });
   }
   return undefined;
 }
@@ -57,14 +58,14 @@ export const suits = (change: Change, installed: string): boolean =>
 export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string | undefined {
   if (from === '') return undefined;
   if (name === 'base-files' && Number.parseInt(from, 10) !== Number.parseInt(to, 10))
-    return 'its apt sources lead to another release of the distribution: see "Move to the next release" in software.md';
+    return problemText('other-distribution');
   if (/^(slurm(d|ctld|dbd)|clusteros-slurm)$/.test(name) && releaseOf(from) !== releaseOf(to))
-    return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in software.md`;
+    return problemText('slurm-release-changes', { from: releaseOf(from) ?? from, to: releaseOf(to) ?? to });
   if (name !== 'clusteros-k3s') return undefined;
   const before = versionFrom(`v${from}`);
   const after = versionFrom(`v${to}`);
   if (before && after && after.minor > before.minor + 1)
-    return `k3s must not skip a minor release: install 1.${before.minor + 1} before ${to}, as in "Upgrade k3s" in kubernetes.md`;
+    return problemText('k3s-skips-release', { minor: before.minor + 1, to });
   // A new ClusterOS may support more releases than this one knows.
   return all.some(each => each.name === 'clusteros') ? undefined : unsupportedText(after);
 }

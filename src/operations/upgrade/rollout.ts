@@ -2,7 +2,7 @@
 
 import { disruptions, type Services } from '../../model/availability.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
-import { oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/one-line.ts';
 import type { Upgrade } from '../../model/state/upgrade.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { ageMsOf } from '../../model/time.ts';

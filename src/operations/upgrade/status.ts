@@ -2,6 +2,9 @@
 
 import type { Services } from '../../model/availability.ts';
 import { isHere } from '../../model/drains.ts';
+import type { Problem } from '../../model/problems/catalogue.ts';
+import { hintOf, newProblem } from '../../model/problems/catalogue.ts';
+import type { Upgrade } from '../../model/state/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { changesK3sMinor } from './plan.ts';
 import {
@@ -22,7 +25,7 @@ export function upgradeStatus(view: ClusterView, services: Services) {
   const { upgrade } = view;
   if (!upgrade) return undefined;
   const rollout = observeRollout(view, services, upgrade);
-  const failed = rollout.members.find(({ step }) => step === 'failed' || step === 'rollback');
+  const problem = problemIn(rollout);
   const members = rollout.members.map(each => ({
     member: each.node.name,
     step: each.step,
@@ -30,8 +33,8 @@ export function upgradeStatus(view: ClusterView, services: Services) {
   }));
   return {
     state: upgrade.state,
-    summary: failed ? `stopped at ${failed.node.name}: ${failed.detail}` : progressText(rollout),
-    fix: fixOf(rollout, failed) ?? '',
+    summary: summaryOf(rollout),
+    fix: problem ? hintOf(problem) : '',
     members: members.sort((a, b) => a.member.localeCompare(b.member)),
     saved: [...upgrade.saved],
   };
@@ -67,12 +70,31 @@ function progressText(rollout: Rollout): string {
   return [...parts, ...remarks.slice(0, remarksMax)].join('; ');
 }
 
-function fixOf({ upgrade }: Rollout, failed: Member | undefined): string | undefined {
+const failedIn = ({ members }: Rollout) =>
+  members.find(({ step }) => step === 'failed' || step === 'rollback');
+
+function summaryOf(rollout: Rollout): string {
+  const failed = failedIn(rollout);
+  return failed ? `stopped at ${failed.node.name}: ${failed.detail}` : progressText(rollout);
+}
+
+const hasEnded = ({ state }: Upgrade) => state === 'done' || state === 'aborted';
+
+function problemIn(rollout: Rollout): Problem | undefined {
+  const { upgrade } = rollout;
+  const failed = failedIn(rollout);
+  const summary = summaryOf(rollout);
   if (failed?.step === 'rollback' && !isHere(failed.node))
-    return `${failed.node.name} rolls itself back within ten minutes. If it stays away, switch it off and on, or remove it.`;
-  if (upgrade.state === 'paused') return 'Run "clusterctl upgrade resume" or "clusterctl upgrade abort".';
-  if (upgrade.state !== 'failed') return undefined;
-  const fix = `Run "clusterctl logs ${failed?.node.name ?? 'MEMBER'} upgrade". Then run "clusterctl upgrade" for newer versions, "clusterctl upgrade resume" to try these again, or "clusterctl upgrade abort".`;
-  if (!upgrade.changes.some(changesK3sMinor)) return fix;
-  return `${fix} A Kubernetes server goes back to its old minor release only with the snapshot: see "Upgrade k3s" in kubernetes.md.`;
+    return newProblem('upgrade-rolling-back', { summary, member: failed.node.name });
+  if (hasEnded(upgrade)) return undefined;
+  if (upgrade.state !== 'failed')
+    return newProblem(upgrade.state === 'paused' ? 'upgrade-paused' : 'upgrade-running', { summary });
+  const code = upgrade.changes.some(changesK3sMinor) ? 'k3s-upgrade-failed' : 'upgrade-failed';
+  return newProblem(code, { summary, member: failed?.node.name ?? 'MEMBER' });
+}
+
+/** The upgrade as a problem of the cluster; undefined once it has ended. */
+export function upgradeProblem(view: ClusterView, services: Services): Problem | undefined {
+  const { upgrade } = view;
+  return upgrade && !hasEnded(upgrade) ? problemIn(observeRollout(view, services, upgrade)) : undefined;
 }

@@ -12,8 +12,8 @@ import {
   offersOf,
 } from '../../integrations/apt/records.ts';
 import { releaseFiles } from '../../model/install-line.ts';
-import type { NewerSource, SupportEnd } from '../../model/report.ts';
 import { controlFields, shippedParts, upstreamDebian } from '../../model/shipped.ts';
+import type { NewerSource, SupportEnd } from '../../model/statuses.ts';
 import { isOurs } from './pending.ts';
 
 /** A machine with another system has Debian's lists of sources here, where its own apt never looks. */

@@ -9,8 +9,10 @@ import { refreshAll, refreshOthers } from '../../integrations/apt/release.ts';
 import { nextKernelWarning } from '../../integrations/drbd/kernels.ts';
 import { storageMembers } from '../../model/home.ts';
 import { releaseFiles } from '../../model/install-line.ts';
+import { oneLine } from '../../model/one-line.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { Survey } from '../../model/upgrade.ts';
 import { service, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -71,7 +73,7 @@ export async function canBootOnce(host: Host): Promise<boolean> {
 /** Our packages wait while their server is off, so that they do not hold back the distribution's. */
 function withoutOurs(updates: readonly Change[]) {
   const ours = updates.map(({ name }) => name).filter(isOurs);
-  const note = `the update of ${ours.join(', ')} ${leftOutText}, because the server of the release does not answer: is "make serve" running?`;
+  const note = problemText('release-silent', { names: ours.join(', '), consequence: leftOutText });
   return { available: updates.filter(({ name }) => !isOurs(name)), note: ours.length > 0 ? note : undefined };
 }
 
@@ -110,13 +112,9 @@ export async function survey(host: Host, view: ClusterView, isSecurityOnly: bool
     needsReboot: await needsReboot(host),
     notes: [
       ...[note, await copyWarning(host, view, changes)].filter(each => each !== undefined),
-      ...(isRisky ? ['the boot loader cannot fall back to the old kernel: stay near the machine'] : []),
+      ...(isRisky ? [problemText('no-boot-fallback')] : []),
       ...(stale ? [`some updates may be missing: ${stale.message}`] : []),
-      ...(k3s?.startsWith('/usr/local/')
-        ? [
-            `${k3s} is not from a package, and is not upgraded: run "clusterctl k3s enable", then delete that file`,
-          ]
-        : []),
+      ...(k3s?.startsWith('/usr/local/') ? [problemText('k3s-unpackaged', { path: k3s })] : []),
     ],
   };
 }
@@ -153,7 +151,6 @@ export function updatesGroup(
     token: 0,
     state: 'ready',
     step: '',
-    reason: '',
   } as const;
   let refreshAtMs: number | undefined;
   let refreshErrors: readonly string[] = [];

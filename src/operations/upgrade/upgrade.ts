@@ -1,6 +1,7 @@
 // The upgrade controller: reports pending updates, and takes this member's turn in an upgrade. The leader's part is in rollout.ts.
 
 import type { Host } from '../../host/host.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { settingsError } from '../../model/schema.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { service, upgradeSettingsIn, upgradeSettingsShape } from '../../model/upgrade.ts';
@@ -22,7 +23,7 @@ export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | '
     name: service,
     settings: settingsValidator,
     withdraw: host => cleanUp(host).then(() => undefined, messageOf),
-    resume: () => Promise.reject(new Error('it is being upgraded: wait for its turn to end')),
+    resume: () => Promise.reject(new Error(problemText('being-upgraded'))),
     requests: {
       async 'upgrade.survey'(host, { securityOnly }) {
         const view = await context.view();

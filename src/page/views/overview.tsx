@@ -123,7 +123,7 @@ export function Summary({
   readonly query: URLSearchParams;
   readonly overview: Overview;
 }) {
-  const { verdict, summary, fix, others, operations, members, problems } = overview;
+  const { verdict, summary, fix, others, failover, operations, members, problems } = overview;
   return (
     <>
       <section id="health" class={`card health ${toneOf(verdict)}`} aria-label="Health">
@@ -136,6 +136,7 @@ export function Summary({
         {others.map(each => (
           <p key={each}>{each}</p>
         ))}
+        {failover && <p class="quiet">If a machine fails: {failover}.</p>}
         {operations.slice(0, 3).map(({ id, text, outcome }) => (
           <p key={id}>
             <State word={outcome} /> {text}

@@ -81,10 +81,7 @@ step('a stale copy does not serve, and catches up at a new address', async () =>
     b,
     `sed -i 's/^bind:.*/bind: ${b.ip}:7443/' /etc/clusteros/node.yaml; systemctl restart node-agent`,
   );
-  await untilStatus(
-    c,
-    /node-b and node-c: .*wait for node-a, which is offline: start it, because it has the only current copy/,
-  );
+  await untilStatus(c, /wait while node-a is off, because it has the only current copy/);
   assert.match(await asRoot(b, 'cat /proc/drbd'), /ro:Secondary/);
   assert.match(
     (await attempt(c, 'clusterctl member remove node-a --yes')).text,
@@ -123,7 +120,7 @@ step('a server that is lost is removed, and another member gets a copy', async t
   const [lost = '', standby] = await copiesOn(a);
   const writer = await SyncedWriter.start(a, 'lost');
   await lab.powerOff(lost);
-  await untilStatus(a, /which is offline: .* is about to take over/);
+  await untilStatus(a, /is off: .* is about to take over/);
   await asRoot(a, `clusterctl member remove ${lost} --yes --timeout 5m`);
   await waitForHealthy(a);
   assert.deepEqual((await copiesOn(a)).toSorted(), ['node-a', standby]);

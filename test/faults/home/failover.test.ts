@@ -142,7 +142,7 @@ step('a copy whose server dies during the resync never serves', async () => {
   await lab.heal();
   await untilOutput(standby, 'cat /proc/drbd', /cs:PausedSyncT .* ds:Inconsistent/);
   await lab.powerOff(server.name);
-  await untilStatus(client, /which is offline: start it, because it has the only current copy/);
+  await untilStatus(client, /is off, because it has the only current copy/);
   await sleep(45_000);
   assert.match(
     (await attempt(client, `clusterctl home use-copy ${standby.name} --yes`)).text,
@@ -161,7 +161,10 @@ step('one command lets a stale copy serve, and the newer one stays as it is', as
   await untilStatus(client, /only one current copy/);
   await atHome(client, 'echo lost | dd of=note conv=fsync status=none');
   await lab.powerOff(server.name);
-  await untilStatus(client, new RegExp(`If it is lost, run "clusterctl home use-copy ${standby.name}"`));
+  await untilStatus(
+    client,
+    new RegExp(`If ${server.name} is lost, run "clusterctl home use-copy ${standby.name}"`),
+  );
   const output = await guide.follow('When a copy is lost', shellOn(client, '/root'), {
     values: { atlas: standby.name },
   });

@@ -35,7 +35,7 @@ step('the standby is away while the server writes and dies, and does not serve w
   const dirty = await b.spawn(asUser('cd; exec 3>dirty; echo open; sleep 20; yes >&3'));
   await waitFor(() => dirty.stdout.length > 0, { what: 'an open file' });
   await lab.powerOff(a.name);
-  await untilStatus(c, /wait for node-a, which is offline: start it, because it has the only current copy/);
+  await untilStatus(c, /wait while node-a is off, because it has the only current copy/);
 });
 
 step(`for ${minutes} minutes, the agent, status and root's login respond, and jobs wait`, async () => {
@@ -45,7 +45,7 @@ step(`for ${minutes} minutes, the agent, status and root's login respond, and jo
   await asRoot(c, "runuser -u ada -- sbatch -D /cluster/home/ada --mem=10 --wrap 'echo late >late'");
   for (let minute = 0; minute < minutes; minute++) {
     await sleep(60_000);
-    assert.match((await attempt(c, 'clusterctl status')).text, /wait for node-a, which is offline/);
+    assert.match((await attempt(c, 'clusterctl status')).text, /wait while node-a is off/);
     assert.equal(await exec(c, 'ssh -q -i /root/key -o StrictHostKeyChecking=no localhost echo in'), 'in\n');
     assert.equal(await exec(c, 'squeue -h -o %T | sort | xargs'), 'PENDING RUNNING\n');
   }

@@ -65,7 +65,7 @@ step(
 step('the voter dies, and one command brings the folders back', async t => {
   const writer = await SyncedWriter.start(b, 'voter');
   await lab.powerOff(a.name);
-  await untilStatus(b, /If it is lost, run "clusterctl home use-copy node-b"/);
+  await untilStatus(b, /If node-a is lost, run "clusterctl home use-copy node-b"/);
   assert.match(
     await asRoot(b, 'clusterctl home use-copy node-b --dry-run'),
     /recover the cluster .* without node-a/,

@@ -129,6 +129,14 @@ const page = (path: string) =>
     `exec 3<>/dev/tcp/127.0.0.1/7480; printf 'GET /${path} HTTP/1.1\\r\\nHost: atlas\\r\\n\\r\\n' >&3; cat <&3`,
   ]);
 
+test('before a cluster exists, status and doctor both advise "init" or "join"', async () => {
+  for (const command of ['status', 'doctor']) {
+    const { stdout, stderr } = await tree.run(['clusterctl', command]);
+    assert.match(stdout + stderr, /"sudo clusterctl init" to create one, or "sudo clusterctl join"/i);
+    assert.doesNotMatch(stdout + stderr, /key create/);
+  }
+});
+
 test('a node creates a cluster and becomes its leader', async () => {
   await tree.must(['clusterctl', 'key', 'create', '--out', '/etc/clusteros/cluster.key']);
   await tree.must(['sh', '-c', 'printf "name: atlas\\nbind: 127.0.0.1:7443\\n" >> /etc/clusteros/node.yaml']);

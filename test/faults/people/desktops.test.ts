@@ -70,6 +70,15 @@ step('"doctor test" passes for root and for a user, and its report has no secret
   assert.equal(await asRoot(a, `find /cluster/.health ~${user} -name '.clusteros-test*'`), '');
 });
 
+step('"doctor test" does not pass if it could not try a member', async () => {
+  await asRoot(a, 'clusterctl member drain node-c');
+  const { exitCode, text } = await attempt(a, 'clusterctl doctor test');
+  assert.match(text, /^Tests: \d+ passed, 0 failed, \d+ untested/m);
+  assert.equal(exitCode, 6);
+  await asRoot(a, 'clusterctl member resume node-c');
+  await waitForHealthy(a);
+});
+
 step('the owner has the whole machine while no job runs, and a guest does not', async () => {
   await untilLimit(/^max/);
   await asRoot(desktop, ssh('owner', fill(2100)));

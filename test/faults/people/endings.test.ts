@@ -69,6 +69,13 @@ step(
       await cancel(`scancel ${id}`);
       endings.set(id, new RegExp(`cancelled by ${who}\\.`));
     }
+    // A refused job gets no ID from sbatch, but it is listed under the next one.
+    const lastId = Number([...endings.keys()].at(-1));
+    await people.login('ada', a, 'sbatch --mem=9000G --wrap true');
+    endings.set(
+      String(lastId + 1),
+      /refused the job when it was submitted, because no machine has .* 9000G of memory/,
+    );
     for (const [id, pattern] of endings) t.diagnostic(await untilShown(id, pattern));
   },
 );
@@ -77,7 +84,7 @@ step('the explanations stay the same after slurmctld has forgotten the jobs', as
   await untilOutput(people.a, 'squeue -h -t all', /^$/);
   for (const [id, pattern] of endings) assert.match(await ada(`clusterctl job show ${id}`), pattern);
   const { exitCode, text } = await people.login('ada', people.a, 'clusterctl job show 99999');
-  assert.deepEqual([exitCode, /job 99999 not found/.test(text)], [5, true]);
+  assert.deepEqual([exitCode, /job 99999 not found$/m.test(text)], [5, true], text);
 });
 
 step('a waiting job says why, and when it may start', async () => {

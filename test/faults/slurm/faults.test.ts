@@ -206,7 +206,7 @@ test('a member without SLURM does not make the cluster unhealthy', async () => {
   await untilCluster(observer(), 40, 'members=5');
   await allWell();
   const { detail } = await untilSaid(withoutSlurm, 'worker', 'absent');
-  assert.match(detail, /^install slurm-wlm and munge, /);
+  assert.match(detail, /^SLURM is not installed: install slurm-wlm and munge, /);
   assert.match(await clusterctlText(observer(), ['members']), /^node-e .*[ ,]slurm:absent$/m);
   await jobRunsOn(workers);
 });
@@ -214,7 +214,7 @@ test('a member without SLURM does not make the cluster unhealthy', async () => {
 test('a munged with a wrong key is reported, and then gets the right key', async () => {
   const name = await aWorker();
   await replaceMungeKey(hostOf(name));
-  await untilReported(name, 'munge-key-differs');
+  await untilReported(name, 'munge-key-stale');
   await jobRunsOn(others(name));
   await untilSaid(name, 'worker', 'ready');
   await jobRunsOn(workers);

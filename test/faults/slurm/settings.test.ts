@@ -97,6 +97,10 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   assert.equal(exitCode, 6, stderr);
   assert.match(stderr, /The settings have been saved, but are not in use yet\.\n.*slurmctld rejected/);
   assert.equal((await exec(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
+  assert.match(
+    (await holder.run(['clusterctl', 'status'])).stdout,
+    /^slurm .*rejected the latest settings \(.+\)/m,
+  );
   const back = await configure({ partitions: [main, fast] }, '--yes');
   assert.equal(back.exitCode, 0, back.stderr);
 });

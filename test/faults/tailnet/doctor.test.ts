@@ -102,7 +102,10 @@ test('a killed tailscaled fails the tailscaled check', async () => {
 test('a cluster key that is missing or readable by other users fails the key check', async () => {
   const { tailnet, a } = world();
   await tailnet.join(a);
-  await untilBroken(a, /^1 key: cluster key .*cluster\.key is missing: copy it from a member/);
+  await untilBroken(
+    a,
+    /^1 key: cluster key .*cluster\.key is missing: .*clusterctl init.*copy the key from a member/,
+  );
   a.host.writeFile(a.host.paths.clusterKey, clusterKey, { mode: 0o644 });
   await untilBroken(a, /^1 key: .*can be read by others.*chmod 0600/);
   a.host.writeFile(a.host.paths.clusterKey, clusterKey, { mode: 0o600 });

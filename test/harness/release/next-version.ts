@@ -35,7 +35,7 @@ export const newReportState: readonly Edit[] = [
   [
     'agent/loops/service-reconciler.ts',
     'this.#reports.set(group, reports);',
-    "this.#reports.set('oven', [{ service: 'oven', role: 'oven', token: 0, state: 'warming', step: '', reason: '', detail: '' }]);",
+    "this.#reports.set('oven', [{ service: 'oven', role: 'oven', token: 0, state: 'warming', step: '', detail: '' }]);",
   ],
 ];
 

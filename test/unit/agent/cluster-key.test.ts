@@ -31,7 +31,7 @@ const refused = (path: string, expected: RegExp) =>
   });
 
 test('a missing key file, and a folder in its place, cause an error with the fix', async t => {
-  await refused('/nonexistent/cluster.key', /is missing: copy it from a member.*clusterctl key create/);
+  await refused('/nonexistent/cluster.key', /is missing: run "sudo clusterctl init".*"sudo clusterctl join"/);
   await refused(await temporaryFolder(t), /cannot be read \(EISDIR\)/);
 });
 

@@ -82,6 +82,7 @@ async function newCluster() {
         dryRun: false,
         force: false,
         webhook: '',
+        heartbeatUrl: '',
         ...more,
       }),
     add: (name: string, uid?: number) =>

@@ -1,19 +1,23 @@
 // Tests that the doctor stops at each problem and reports the failed check with the fix.
+
 import assert from 'node:assert/strict';
 import { chmod, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { diagnose } from '../../../src/agent/doctor/doctor.ts';
 import { broken, type Finding, note, ok, skipped } from '../../../src/agent/doctor/finding.ts';
-import type { HealthSource } from '../../../src/agent/health/checks.ts';
+import type { Answers } from '../../../src/agent/health/checks.ts';
 import { AdminError } from '../../../src/api/admin-client.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
+import { newProblem } from '../../../src/model/problems/catalogue.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { MemoryHost } from '../host/memory-host.ts';
 import { FakeTailscaled } from '../integrations/tailscale/fake-tailscaled.ts';
+import { healthOfAnswers } from './health/answers.ts';
 
-type Report = Partial<Member__Output['services'][number]>;
+type Report = Partial<Member__Output['services'][number]> & Pick<ServiceReport, 'problems'>;
 const member = (name: string, state = 'alive', reports: readonly Report[] = []) => {
   const services = reports.map(each => ({
     service: 'slurm',
@@ -70,23 +74,20 @@ async function findingsOf(machine: Machine): Promise<readonly Finding[]> {
     if (error) throw error;
     return reply;
   };
+  const status = {
+    id: 'id-atlas',
+    name: 'atlas',
+    version: '0.1.0',
+    address: '100.64.0.1:7443',
+    waitingFor: '',
+    otherClusters: [],
+  };
+  const leader = leads ? { name: 'atlas', term: 3, sinceMs: 0, confirmed: true } : 'none';
   const agent = {
-    getStatus: () =>
-      answer({
-        id: 'id-atlas',
-        name: 'atlas',
-        version: '0.1.0',
-        address: '100.64.0.1:7443',
-        waitingFor: '',
-        otherClusters: [],
-      }),
-    listOperations: () => answer({ operations: [] }),
-    listMembers: () => answer({ members }),
-    getLeader: async () => {
-      if (!leads) throw new AdminError('unavailable', 'the cluster has no leader', 'no-quorum');
-      return { name: 'atlas', term: 3, confirmed: true };
-    },
-  } as unknown as HealthSource;
+    getStatus: () => answer(status),
+    getHealth: () =>
+      answer(healthOfAnswers({ status, members, operations: [], leader } as unknown as Answers)),
+  } as unknown as Parameters<typeof diagnose>[1];
   const looks = {
     host,
     clusterKeyFile: keyFile,
@@ -167,7 +168,11 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
     { interfaces: { eth0: ['192.168.1.5'] } },
     /^address: .*100\.64\.0\.1 is not assigned to any interface/,
   ],
-  ['no cluster key', ({ keyFile }) => rm(keyFile), /^key: cluster key .* is missing: copy it from a member/],
+  [
+    'no cluster key',
+    ({ keyFile }) => rm(keyFile),
+    /^key: cluster key .* is missing: run "sudo clusterctl init".*clusterctl join/,
+  ],
   ['a cluster key that others can read', ({ keyFile }) => chmod(keyFile, 0o644), /^key: .*: run "chmod 0600/],
   [
     'another program on the port',
@@ -194,20 +199,23 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
     { members: [member('atlas'), member('borea', 'dead'), member('ceres', 'suspect')] },
     /^peers: 0 of 2 other members reachable: check borea, ceres: .*"tailscale ping borea".*allow tcp:7500/,
   ],
-  ['no leader', { leads: false }, /^leader: the cluster has no leader: start the missing voters/],
+  [
+    'no leader',
+    { leads: false },
+    /^leader: the cluster has no leader: Check the disks and the network of the voters/,
+  ],
   [
     'munged does not start',
     failingService({
       step: 'munge',
-      reason: 'munged-missing',
-      detail: 'munged is not installed: run "apt-get install munge"',
+      problems: [newProblem('program-missing', { program: 'munged', packages: 'munge' })],
     }),
-    /^munge: worker: munged is not installed: run "apt-get install munge" \(munged-missing\)/,
+    /^munge: worker: munged is not installed \(program-missing\): Run "apt-get install munge --no-remove"/,
   ],
   [
     'slurmd does not start',
-    failingService({ step: 'slurmd', reason: 'port-in-use', detail: 'it is taken: end it ("ss -ltnp")' }),
-    /^slurm: worker: it is taken: end it .*\(port-in-use\): run "clusterctl service show slurm"/,
+    failingService({ step: 'slurmd', problems: [newProblem('conf-file-missing', { file: 'a.conf' })] }),
+    /^slurm: worker: slurmctld needs a.conf.* \(conf-file-missing\): Run "clusterctl service show slurm"/,
   ],
 ];
 
@@ -386,11 +394,7 @@ test('the doctor reports the state of all Kubernetes roles', async t => {
     [[{ state: 'absent', detail: absent }], skipped('k3s', absent)],
     [
       [failing],
-      broken(
-        'k3s',
-        'agent: no default routes: add one (no-default-route)',
-        'run "clusterctl service show k3s"',
-      ),
+      broken('k3s', 'agent: no default routes: add one (unexpected)', 'Run "clusterctl service show k3s".'),
     ],
   ] as const)
     assert.deepEqual(await kubernetesFinding(t, reports), expected);

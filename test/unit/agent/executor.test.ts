@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Executor } from '../../../src/agent/loops/executor.ts';
+import { newProblem } from '../../../src/model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../src/model/report.ts';
 import type { RoleGroup } from '../../../src/reconcile/controller.ts';
 import { MemoryHost } from '../host/memory-host.ts';
@@ -70,7 +71,12 @@ test('a pass that throws fails its roles, keeps their conditions, and is retried
   await runUntil(100);
   assert.deepEqual(seen.passesAtS, [0, 10, 14, 22, 38, 68, 98]);
   assert.deepEqual(seen.reports, [
-    { ...ready, conditions: ['idle'], state: 'failing', reason: 'unexpected', detail: 'EIO' },
+    {
+      ...ready,
+      conditions: ['idle'],
+      state: 'failing',
+      problems: [newProblem('unexpected', { cause: 'EIO' })],
+    },
   ]);
   isBroken = false;
   await runUntil(130);

@@ -174,11 +174,8 @@ const claim = claimOf(id, {
       keyId: 'k',
       settingsVersion: 1,
       conditions: ['idle'],
-      status: {
-        capacityGib: 1,
-        obstacle: 'a',
-        failedChecks: [{ name: 'a', effect: 'drain' }],
-      },
+      problems: [{ code: 'copy-no-room', args: { gib: 1 } }],
+      status: { foreignDrain: 'a', accountingVersion: 1 },
     },
   ],
   lossy: [other],

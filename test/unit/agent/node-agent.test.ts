@@ -37,7 +37,10 @@ async function refused(
 test('an invalid cluster key causes an error before any file is created', async t => {
   const { folder, flags } = await bench(t);
   const key = join(folder, 'key');
-  await refused(2, /cluster key .*none is missing: copy it/, [...flags, `--cluster-key=${folder}/none`]);
+  await refused(2, /cluster key .*none is missing: run "sudo clusterctl init"/, [
+    ...flags,
+    `--cluster-key=${folder}/none`,
+  ]);
   await chmod(key, 0o644);
   await refused(2, /can be read by others \(mode 0644\): run "chmod 0600/, flags);
   await chmod(key, 0o600);
@@ -101,7 +104,7 @@ test('a second agent with the same data folder or socket does not start', async 
 test('if SLURM is enabled but not installed, the error contains the fix', async t => {
   const { flags } = await bench(t);
   const node = new URL('../../../node_modules/.bin', import.meta.url).pathname;
-  const expected = /integrations.slurm.enabled is true, but .* are not installed\. Run "apt-get install/;
+  const expected = /integrations.slurm.enabled is true, but .* are not installed: run "apt-get install/;
   const env = { PATH: `${node}:/bin` };
   await refused(2, expected, [...flags, '--set=integrations.slurm.enabled=true'], { env });
 });

@@ -11,10 +11,10 @@ const nothing = Buffer.alloc(0);
 
 /** Every reply has its default values. */
 export const quietAdmin: LocalAdmin = {
-  getStatus: async () => service.GetStatus.responseDeserialize(nothing),
-  listMembers: async () => service.ListMembers.responseDeserialize(nothing),
-  listOperations: async () => service.ListOperations.responseDeserialize(nothing),
-  getLeader: async () => service.GetLeader.responseDeserialize(nothing),
+  getHealth: async () => ({
+    ...service.GetHealth.responseDeserialize(nothing),
+    status: service.GetStatus.responseDeserialize(nothing),
+  }),
   getWorkload: async () => service.GetWorkload.responseDeserialize(nothing),
 };
 

@@ -38,6 +38,7 @@ function admin(answer: (id: string) => Promise<string> = async id => `from ${nam
       nameOf: (id: string) => names[id] ?? id,
       isRemoved: () => false,
       view: () => ({}),
+      health: { findings: () => [] },
       isAdmitted: () => true,
       state: { assignments, operations: [] },
     },
@@ -49,14 +50,14 @@ function admin(answer: (id: string) => Promise<string> = async id => `from ${nam
   } as unknown as AdminContext;
 }
 
-test('a dead member is shown with its last report', async () => {
+test('a dead member is shown with its last report, which is stale', async () => {
   const { parts = [] } = await showService(admin(), { service: 'k3s' });
   assert.deepEqual(
     parts.map(({ member, memberState, report: own }) => [member, memberState, own?.state]),
     [
       ['atlas', 'alive', 'ready'],
       ['atlas', 'alive', 'ready'],
-      ['borea', 'dead', 'ready'],
+      ['borea', 'dead', 'stale'],
     ],
   );
 });

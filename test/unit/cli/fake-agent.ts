@@ -1,4 +1,5 @@
 // A fake agent, which serves the API on a unix socket. It gives the replies that a test defines, and records the requests.
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,10 +12,10 @@ import {
   status,
   type UntypedHandleCall,
 } from '@grpc/grpc-js';
-import type { HealthSource } from '../../../src/agent/health/checks.ts';
-import { healthOf } from '../../../src/agent/health/checks.ts';
-import { AdminError, reasonKey } from '../../../src/api/admin-client.ts';
+import type { Answers } from '../../../src/agent/health/checks.ts';
+import { reasonKey } from '../../../src/api/admin-client.ts';
 import { apiMethods } from '../../../src/api/proto.ts';
+import { healthOfAnswers } from '../agent/health/answers.ts';
 
 /**
  * The reply to each method of the API, such as `listMembers`. It can also be an error, or a function of the request. The reply of a method
@@ -55,20 +56,24 @@ export async function fakeAgent(replies: Replies, folder?: string): Promise<Fake
   const asked = (method: 'GetStatus' | 'ListMembers' | 'ListOperations' | 'GetLeader') => async () => {
     const reply = replyTo(`${method[0]?.toLowerCase()}${method.slice(1)}`, {});
     if (reply === undefined) return new Promise(() => {});
-    if (reply instanceof Error)
-      throw method === 'GetLeader' ? new AdminError('unavailable', reply.message) : reply;
+    if (reply instanceof Error) throw reply;
     return apiMethods[method].responseDeserialize(apiMethods[method].responseSerialize(reply));
   };
-  const source = {
-    getStatus: asked('GetStatus'),
-    listMembers: asked('ListMembers'),
-    listOperations: asked('ListOperations'),
-    getLeader: asked('GetLeader'),
-  } as HealthSource;
+  const health = async () => {
+    const [status, { members }, { operations }, leader] = (await Promise.all([
+      asked('GetStatus')(),
+      asked('ListMembers')(),
+      asked('ListOperations')(),
+      asked('GetLeader')().catch(error =>
+        error.metadata.get(reasonKey)[0] === 'no-quorum' ? 'unconfirmed' : 'none',
+      ),
+    ])) as [Answers['status'], Answers, Answers, Answers['leader']];
+    return healthOfAnswers({ status, members, operations, leader });
+  };
   const unary =
     (name: string): handleUnaryCall<Request, unknown> =>
     ({ request }, answer) => {
-      if (name === 'getHealth') return void healthOf(source).then(health => answer(null, health), answer);
+      if (name === 'getHealth') return void health().then(reply => answer(null, reply), answer);
       const reply = replyTo(name, request);
       if (reply instanceof Error) answer(reply);
       else if (reply !== undefined) answer(null, reply);

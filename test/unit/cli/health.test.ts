@@ -71,7 +71,7 @@ const cases: readonly (readonly [
     'the worst role of a member counts',
     members(runs('atlas', report('k3s', 'server'), report('k3s', 'coordinator', 'failing', 'no answer'))),
     'DEGRADED',
-    'k3s           failing    atlas: no answer (step start-slurmd)',
+    'k3s           failing    atlas: no answer',
   ],
   [
     'a failed operation does not count once a later operation on the same member has succeeded',
@@ -105,7 +105,7 @@ const cases: readonly (readonly [
       cluster.getLeader = refusal('UNAVAILABLE', 'no-quorum', 'this node cannot reach a majority');
     },
     'DEGRADED',
-    'leader        none       this node cannot reach a majority',
+    'leader        unconfirmed  atlas is the leader, but a majority of the voters has not confirmed its leadership',
   ],
   [
     'a leader is healthy even if a follower cannot confirm it',
@@ -122,9 +122,10 @@ const cases: readonly (readonly [
   ],
   [
     'a member that has shut down needs attention',
-    members(member('atlas'), member('borea', { state: 'left' })),
+    members(member('atlas'), member('borea', { state: 'left' }), member('ceres')),
     'DEGRADED',
     'members       left       borea was shut down',
+    'voters        reduced    2 of 3 voters reachable, 2 needed (borea is missing)',
   ],
   [
     'a reason that several members share is named once',
@@ -137,7 +138,7 @@ const cases: readonly (readonly [
     'members       draining   atlas and borea are draining: no disk',
   ],
   [
-    'the worst state of a member counts',
+    'a lost quorum explains the absent members',
     cluster => {
       members(
         member('atlas', { state: 'degraded' }),
@@ -147,20 +148,18 @@ const cases: readonly (readonly [
       cluster.getStatus.votersAnswering = 1;
     },
     'DEGRADED',
-    'members       dead       borea has not responded for 2h; ceres has not responded for 9s; atlas has high message loss',
-    'voters        lost       1 of 3 reachable, 2 needed',
+    'members       degraded   atlas has high message loss',
+    'voters        lost       borea and ceres cannot be reached, so the cluster has no leader (1 of 3 voters reachable, 2 needed)',
   ],
   [
     'a node that has not joined a cluster yet says why',
     cluster => {
-      cluster.getStatus = { name: 'atlas' };
+      cluster.getStatus = { name: 'atlas', waitingFor: 'discovery window, 8 s to go' };
       cluster.getLeader = refusal('UNAVAILABLE', 'no-leader', 'no cluster yet: discovery window, 8 s to go');
       members()(cluster);
     },
     'DEGRADED',
-    'leader        none       no cluster yet: discovery window, 8 s to go',
-    'members       none       no nodes have been admitted yet',
-    'voters        none       no voters yet',
+    'leader        none       this machine has not joined a cluster yet: discovery window, 8 s to go',
   ],
 ];
 
@@ -206,7 +205,7 @@ test('top does not pass control characters from other members to the terminal', 
   const cluster = healthy();
   members(member('atlas', { drain: 'new fans\u001b[2J', drainPhase: 'drained' }))(cluster);
   const { stdout } = await clusterctlWith(cluster, 'top');
-  assert.match(stdout, /atlas is drained: new fans\?\[2J/);
+  assert.match(stdout, /atlas is drained: new fans.\[2J/);
   assert.ok(!stdout.includes('\u001b'));
 });
 

@@ -13,7 +13,7 @@ import { fakeAgent, refusal } from './fake-agent.ts';
 test('wait returns at once if all conditions are met', async () => {
   const args = 'wait --for leader --for members=3 --for healthy --for operations';
   const { code, stdout, stderr } = await clusterctlWith(healthy(), args);
-  const expected = 'atlas, term 7; 3 alive; 6 checks passed; 0 running, 0 about to start';
+  const expected = 'atlas, term 7; 3 alive; 7 checks passed; 0 running, 0 about to start';
   assert.deepEqual(
     [code, stdout, stderr],
     [0, `leader and members=3 and healthy and operations: ${expected}\n`, ''],
@@ -27,7 +27,7 @@ for (const [condition, change, detail] of [
   [
     'healthy',
     { listMembers: ailing().listMembers },
-    'members: ceres has not responded for 9s; dione was shut down; slurm: borea: slurmd exited.*',
+    'members: dione was shut down; ceres has not responded for 9s; voters: .*; slurm: borea: slurmd exited.*',
   ],
   ['healthy', { checkReports: { behind: ['borea'] } }, 'no report on the latest changes from borea'],
   ['healthy', { checkReports: { silent: ['ceres'] } }, 'no answer from ceres'],

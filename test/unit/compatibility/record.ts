@@ -27,7 +27,6 @@ const report = {
   token: 7,
   state: 'draining',
   step: '',
-  reason: '',
   detail: '',
   keyId: 'k',
   settingsVersion: 3,

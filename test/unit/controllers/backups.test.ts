@@ -2,10 +2,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { settingsValidator } from '../../../src/controllers/backups/backups.ts';
+import { Runner } from '../../../src/controllers/backups/runner.ts';
 import { isCheckDue, isDue, summaryOf } from '../../../src/controllers/backups/schedule.ts';
 import { targetProblem } from '../../../src/controllers/backups/target.ts';
+import { pieceOf } from '../../../src/host/pieces.ts';
+import { Task } from '../../../src/host/tasks.ts';
 import { regularPurges } from '../../../src/integrations/slurm/accounting/accounting.ts';
 import type { RecordKey } from '../../../src/model/backup.ts';
+import { faultOf } from '../../../src/model/report.ts';
+import type { SavedRecord } from '../../../src/model/state/cluster-state.ts';
+import { taskFiles } from '../../../src/model/tasks.ts';
 import { ClockCheck } from '../../../src/reconcile/clock-check.ts';
 import type { Counterparts } from '../../../src/reconcile/counterparts.ts';
 import { progressOf, requireSameSize } from '../../../src/tasks/backup.ts';
@@ -14,7 +20,7 @@ import { coarsened } from '../../../src/tasks/restic.ts';
 import { must } from '../../harness/command.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { MemoryHost } from '../host/memory-host.ts';
-import { clusterView, viewNode } from '../model/views.ts';
+import { clusterView, said, viewNode } from '../model/views.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
 const at = (hour: number) => new Date(2026, 0, 5, hour).getTime();
@@ -53,7 +59,7 @@ const viewWith = (now: number, ...records: readonly (readonly [RecordKey, number
   });
 
 test('status warns about a backup that is old, has failed, or was not read back', () => {
-  const reasonOf = (...given: Parameters<typeof viewWith>) => summaryOf(viewWith(...given)).reason;
+  const reasonOf = (...given: Parameters<typeof viewWith>) => faultOf(summaryOf(viewWith(...given))) ?? '';
   assert.equal(
     summaryOf(viewWith(5, ['done', 2], ['checked', 3])).detail,
     'the last backup is 3 h old; read back 2 h ago',
@@ -254,4 +260,50 @@ test('old accounting records are deleted once a day, and only by a clock that is
   trusted = at(0);
   assert.deepEqual([await countAt(0), await countAt(23), await countAt(24)], [1, 1, 2]);
   assert.match(host.commands[0] ?? '', / PurgeJobAfter=3months /);
+});
+
+test('a backup with an old dump, or without the objects of Kubernetes, says so in the status', async () => {
+  const host = machine('', '');
+  const before = viewWith(5, ['checked', 3]);
+  const view = clusterView({
+    ...before,
+    secret: () => Buffer.from('password'),
+    settings: {
+      ...before.settings,
+      home: { version: 1, settings: { storage: 'nas:/lab' } },
+      slurm: { version: 1, settings: { accounting: { enabled: true } } },
+    },
+    assignments: [
+      { service: 'slurm', role: 'controller', node: 'a', token: 1, exclusive: true },
+      { service: 'k3s', role: 'server', node: 'b', token: 1 },
+    ],
+  });
+  host.put('/dump', 'old');
+  const answers = { 'slurm.dumpAccounts': false, 'slurm.accounts': await pieceOf(host, '/dump', 0) };
+  const records: SavedRecord[] = [];
+  const runner = new Runner({
+    counterparts: { ask: async (_node: unknown, kind: keyof typeof answers) => answers[kind] } as never,
+    stateBackup: async () => '{}',
+    trustedMs: async () => view.wallMs,
+    async record(saved) {
+      records.push(...saved.map(each => ({ ...each, service: 'backup', atMs: view.wallMs })));
+      return true;
+    },
+  });
+  host.programs.set('systemctl', () => ({ stdout: 'inactive\n' }));
+  for (const program of ['systemd-run', 'rm']) host.programs.set(program, () => ({}));
+  const save = () => runner.save(host, view, { version: 1, operation: 1, creates: false });
+  assert.deepEqual(await save(), { state: 'running', text: 'starting' });
+  const result = { backup: 'abc', files: 1, bytes: 1, omitted: [] };
+  host.put(
+    `${new Task(host, 'backup').folder}/${taskFiles.status}`,
+    JSON.stringify({ state: 'done', text: '', result }),
+  );
+  await save();
+  assert.match(
+    summaryOf({ ...view, serviceRecords: records })
+      .problems.map(said)
+      .join(),
+    /lacks the latest accounting history \(.*earlier dump\), and the latest Kubernetes objects \(no server has exported them\)/,
+  );
 });

@@ -7,6 +7,7 @@ import { memoryCheck } from '../../../src/controllers/health/checks/memory.ts';
 import { CheckRunner } from '../../../src/controllers/health/runner.ts';
 import type { Kube } from '../../../src/integrations/k3s/api/kube-client.ts';
 import { Troubles } from '../../../src/integrations/k3s/coordinator/troubles.ts';
+import { faultOf, reportText } from '../../../src/model/report.ts';
 import { MemoryHost } from '../host/memory-host.ts';
 import { kubeNodeWith } from '../integrations/k3s/samples.ts';
 import { clusterView, viewNode } from '../model/views.ts';
@@ -17,7 +18,6 @@ const accounting = {
   token: 1,
   state: 'ready',
   step: '',
-  reason: '',
   detail: '',
 } as const;
 
@@ -32,7 +32,7 @@ function memberWith(check: HealthCheck) {
       host,
       clusterView({ self: { id: 'a', name: 'a', ip: '' }, nodes, wallMs }),
     );
-    return `${report?.state} ${report?.reason}`.trim();
+    return `${report?.state} ${faultOf(report) ?? ''}`.trim();
   };
   const after = async (passes: number) => {
     for (let n = 1; n < passes; n++) await next();
@@ -58,11 +58,11 @@ test('a machine that has lost memory fails until an operator accepts that', asyn
   withGib(63);
   assert.equal(await after(3), 'ready');
   withGib(56);
-  assert.equal(await after(3), 'failing check-failed');
+  assert.equal(await after(3), 'failing memory-lost');
   await runner.overrule(host);
   assert.equal(await after(2), 'ready');
   withGib(48);
-  assert.equal(await after(3), 'failing check-failed');
+  assert.equal(await after(3), 'failing memory-lost');
 });
 
 test('a finished job that is missing from the accounting causes a warning, unless it ended before a failover', async () => {
@@ -74,7 +74,7 @@ test('a finished job that is missing from the accounting causes a warning, unles
   host.programs.set('sacct', () => ({ stdout: recorded }));
   assert.equal(await after(4), 'ready');
   endS = 200;
-  assert.equal(await after(3), 'ready check-failed');
+  assert.equal(await after(3), 'ready jobs-unrecorded');
   recorded = '7\n';
   assert.equal(await after(2), 'ready');
 });
@@ -86,14 +86,14 @@ test('Kubernetes reports pressure at once, and pods or DNS that stay down', asyn
     lacksDns: async () => true,
   };
   const troubles = new Troubles(kube as Partial<Kube> as Kube, () => wallMs);
-  assert.deepEqual(await troubles.look([kubeNodeWith()]), {});
+  assert.deepEqual(await troubles.look([kubeNodeWith()]), []);
   assert.match(
-    (await troubles.look([kubeNodeWith({ pressures: ['DiskPressure'] })])).detail ?? '',
+    reportText({ problems: await troubles.look([kubeNodeWith({ pressures: ['DiskPressure'] })]) }),
     /^atlas cannot start pods \(DiskPressure\)/,
   );
   wallMs = 120_000;
   assert.match(
-    (await troubles.look([])).detail ?? '',
+    reportText({ problems: await troubles.look([]) }),
     /^borea cannot start pods \(no CNI\).*; pods have no DNS/,
   );
 });

@@ -5,9 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { describe } from '../../../src/agent/health/texts.ts';
+
 import { limitFor } from '../../../src/controllers/logins/scratch-limits.ts';
-import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
 import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
 import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { realHost } from '../../../src/host/host.ts';
@@ -16,68 +15,6 @@ import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/w
 import { backupSettingsShape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
-
-const deathsOf = (names: string, seenMs = 0) =>
-  (names.match(/\S+/g) ?? []).map(member => {
-    const problem = { code: 'member-dead', member, args: { seenMs } } as const;
-    return { ...problem, ...describe(problem) };
-  });
-
-/** Each step lasts a minute, and names the members that are down. Returns the event of each step. */
-function eventsOf(
-  steps: readonly string[],
-  { announced = [] as readonly string[], isRebooting = false } = {},
-): string {
-  const alerts = new Alerts();
-  const events = steps.map((down, at) => {
-    const alert = alerts.next({
-      problems: deathsOf(down, at * 60_000),
-      announced,
-      isRebooting,
-      nowMs: at * 60_000,
-    });
-    announced = alert?.announced ?? announced;
-    return alert?.message?.event ?? '-';
-  });
-  return events.join(' ');
-}
-
-test('each lasting problem is announced once, also by a new leader, and a short one or a reboot not at all', () => {
-  assert.equal(
-    eventsOf(['a', 'a', '', 'a', 'a b', 'a b', 'b', 'b', '', '']),
-    '- attention - - - attention - - - healthy',
-  );
-  assert.equal(eventsOf(['a', 'a', '', ''], { announced: ['members:a:member-dead'] }), '- - - healthy');
-  assert.equal(eventsOf(['a', '', 'a', '', '']), '- - - - -');
-  assert.equal(eventsOf(['a', 'a', 'a', ''], { isRebooting: true }), '- - - -');
-});
-
-test('five machines that die in turn are each announced, and many that die together are all named', () => {
-  const turns = ['a', 'a b', 'a b c', 'a b c d', 'a b c d e'].flatMap(down => [down, down]);
-  assert.equal(eventsOf(turns), '- attention '.repeat(5).trim());
-  const alerts = new Alerts();
-  const situation = { problems: deathsOf('a b c d e f g'), announced: [], isRebooting: false };
-  alerts.next({ ...situation, nowMs: 0 });
-  assert.match(
-    alerts.next({ ...situation, nowMs: 60_000 })?.message?.text ?? '',
-    /e has not responded.*also f, g\./,
-  );
-});
-
-test('a lasting mild problem does not hide a worse one of the same member', () => {
-  const alerts = new Alerts();
-  let announced: readonly string[] = [];
-  const events = (['member-degraded', 'member-degraded', 'member-dead', 'member-dead'] as const).map(
-    (code, at) => {
-      const problem = { code, member: 'a', args: { seenMs: 0 } };
-      const problems = [{ ...problem, ...describe(problem) }];
-      const alert = alerts.next({ problems, announced, isRebooting: false, nowMs: at * 60_000 });
-      announced = alert?.announced ?? announced;
-      return alert?.message?.event;
-    },
-  );
-  assert.deepEqual(events, [undefined, 'attention', undefined, 'attention']);
-});
 
 test("each service gets its own format, in which a job's name cannot mention everybody", () => {
   const sentTo = (host: string) =>

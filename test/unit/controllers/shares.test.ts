@@ -93,7 +93,7 @@ test('a daemon that keeps exiting is started ever more rarely, with a report, an
   const limit = new StartLimit();
   const start = (goal: string) => ({
     ...action('slurmd', 'start slurmd', async () => {}),
-    limit: { goal, burst: 2, hint: 'see the log' },
+    limit: { goal, burst: 2, place: 'the log' },
   });
   const seconds = Array.from({ length: 100 }, (_, at) => at).filter(
     at => limit.apply(start('a'), at * 1000, undefined).limit,

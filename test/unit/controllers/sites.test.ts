@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Distances, sitesController } from '../../../src/controllers/sites/sites.ts';
 import { decideStorage, wantedPlaces } from '../../../src/model/placement.ts';
+import { reportText } from '../../../src/model/report.ts';
 import { sitesOf } from '../../../src/model/sites.ts';
 import { emptyStorage } from '../../../src/model/state/storage.ts';
 import type { ViewNode } from '../../../src/model/view.ts';
@@ -151,7 +152,8 @@ test('the copies go to wired members, but never to another site for that', async
 
 test('a member says when the shared folders are far away, and what helps', async () => {
   const { machine, pass, store } = cluster('xxxyy');
-  const details = () => [...'abcde'].map(id => machine(id).node.reports[0]?.detail.replace(/.*stored /, ''));
+  const details = () =>
+    [...'abcde'].map(id => reportText(machine(id).node.reports[0]).replace(/.*stored /, ''));
   store('ab');
   await pass(4);
   const far = '40 ms away: jobs there should use "clusterctl stage"';
@@ -160,7 +162,7 @@ test('a member says when the shared folders are far away, and what helps', async
   const nfs = cluster('xy', '10.0.0.0:/export');
   await nfs.pass(4);
   assert.deepEqual(
-    [...'ab'].map(id => nfs.machine(id).node.reports[0]?.detail.includes('40 ms')),
+    [...'ab'].map(id => reportText(nfs.machine(id).node.reports[0]).includes('40 ms')),
     [false, true],
   );
 });

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { usersController } from '../../../src/controllers/users/users.ts';
 import { configIn } from '../../../src/model/config.ts';
 import { groupsMax } from '../../../src/model/limits.ts';
+import { reportText } from '../../../src/model/report.ts';
 import { settingsFrom, settingsOf, type UserSettings } from '../../../src/model/users.ts';
 import type { ClusterView } from '../../../src/model/view.ts';
 import { MemoryHost } from '../host/memory-host.ts';
@@ -148,7 +149,7 @@ test('an existing account with a different UID is reported, and never changed or
   const before = host.text('/etc/passwd');
   const report = await pass(host, complete({ users: [{ name: 'admin', uid: 2000 }, { name: 'bea' }] }));
   assert.equal(report.state, 'failing');
-  assert.match(report.detail, /^user admin already exists with UID 1000 instead of 2000: /);
+  assert.match(reportText(report), /^user admin already exists with UID 1000 instead of 2000: /);
   assert.match(host.text('/etc/passwd'), /^bea:/m, 'the other user is created');
   assert.ok(!host.files.has('/etc/ssh/clusteros/admin'), 'nobody gets access to the existing account');
   await integration.withdraw(host);
@@ -158,7 +159,7 @@ test('an existing account with a different UID is reported, and never changed or
 test('an account that cannot be created is reported, and is not deleted later', async () => {
   const host = machine();
   const report = await pass(host, complete({ users: [{ name: 'ada', uid: 1000 }] }));
-  assert.match(report.detail, /^cannot create user ada: useradd: UID 1000 is not unique$/);
+  assert.match(reportText(report), /^cannot create user ada: useradd: UID 1000 is not unique$/);
   assert.equal(report.settingsVersion, undefined);
   host.put('/etc/passwd', 'ada:x:1000:1000::/home/ada:/bin/bash\n');
   await integration.withdraw(host);
@@ -212,10 +213,10 @@ test('a user whose home folder belongs to somebody else gets no keys, and no hin
   host.folders.set('/cluster/home/ada', { mode: 0o777, owner: '1000' });
   const report = await pass(host, complete({ users: [ada] }));
   assert.match(
-    report.detail,
+    reportText(report),
     /^\/cluster\/home\/ada belongs to somebody else \(UID 1000\): as root, move the folder away/,
   );
-  assert.doesNotMatch(report.detail, /--uid/);
+  assert.doesNotMatch(reportText(report), /--uid/);
   assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
 });
 
@@ -307,7 +308,7 @@ test('after a UID collision, the user can get another UID', async () => {
   await pass(host, complete({ users: [{ name: 'ada', uid: 1000 }] }));
   host.folders.delete('/cluster/home/ada');
   const report = await pass(host, complete({ users: [{ name: 'ada', uid: 3000 }] }));
-  assert.equal(report.detail, '');
+  assert.equal(reportText(report), '');
   assert.match(host.text('/etc/passwd'), /^ada:x:3000:/m);
 });
 

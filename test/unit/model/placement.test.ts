@@ -11,7 +11,7 @@ import {
   wantsHandover,
   whyNoCopy,
 } from '../../../src/model/placement.ts';
-import type { RoleStatus } from '../../../src/model/report.ts';
+import { newProblem } from '../../../src/model/problems/catalogue.ts';
 import {
   changeStorage,
   copiesOf,
@@ -21,6 +21,7 @@ import {
   type Storage,
   type StorageChange,
 } from '../../../src/model/state/storage.ts';
+import type { RoleStatus } from '../../../src/model/statuses.ts';
 import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
 import { readyReport } from '../../../src/reconcile/reconciler.ts';
 import { clusterView, operatorDrain, storageOn, viewNode } from './views.ts';
@@ -151,13 +152,13 @@ test('the second suitable member gets the second copy, and a larger one moves no
   assert.equal(lab.settle(), 'a');
   Object.assign(lab.members, {
     b: { tags: { kind: 'laptop' } },
-    c: { status: { obstacle: 'lacks modules' } },
+    c: { status: { obstacle: newProblem('own-drbd') } },
     d: { status: { capacityGib: 3 } },
   });
   assert.equal(lab.settle(), '');
   assert.deepEqual(
     [...'bcd'].map(id => whyNoCopy(lab.view, lab.node(id))),
-    ['is a laptop', 'lacks modules', 'has room for only 3 of 4 GiB'],
+    ['is a laptop', 'has a DRBD of its own', 'has room for only 3 of 4 GiB'],
   );
   lab.members.e = {};
   assert.equal(lab.settle(), 'a+e');

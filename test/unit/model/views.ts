@@ -1,5 +1,9 @@
 // Builds cluster views for tests.
 
+import type { Problem } from '../../../src/model/problems/catalogue.ts';
+import { sentenceOf } from '../../../src/model/problems/catalogue.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
+import { faultOf, reportText } from '../../../src/model/report.ts';
 import type { Drain } from '../../../src/model/state/cluster-state.ts';
 import { emptyStorage, type Storage } from '../../../src/model/state/storage.ts';
 import type { Clocks } from '../../../src/model/time.ts';
@@ -84,4 +88,14 @@ export const operatorDrain = (reason: string, requeueAtMs = 0): Drain => ({
   reason,
   reasons: { operator: reason },
   requeueAtMs,
+});
+
+/** The sentence of a problem; empty if there is none. */
+export const said = (problem: Problem | undefined): string => (problem ? sentenceOf(problem) : '');
+
+/** A report as the API shows it. */
+export const shown = (report: ServiceReport) => ({
+  state: report.state,
+  reason: faultOf(report) ?? '',
+  detail: reportText(report),
 });

@@ -14,7 +14,7 @@ import { newerSourcesOf, supportEndsIn } from '../../../src/operations/upgrade/s
 import { survey } from '../../../src/operations/upgrade/survey.ts';
 import { planSoftware } from '../../../src/setup/software.ts';
 import { MemoryHost } from '../host/memory-host.ts';
-import { clusterView, storageOn, viewNode } from '../model/views.ts';
+import { clusterView, said, storageOn, viewNode } from '../model/views.ts';
 import { Cluster, services } from './deciding-cluster.ts';
 
 /** A machine whose apt offers these updates, each as `NAME FROM TO [SUITE]`. @param levels the security level of each version */
@@ -127,7 +127,7 @@ test('a newer source counts only if our build would take it', async () => {
 
 test('munge is faulty until upstream or the distribution has fixed it', () => {
   for (const version of '0.5.14-6 0.5.15-2 0.5.15-4build1 0.5.16-1 0.5.16-1+b1 0.5.17-1'.split(' '))
-    assert.match(mungeFault(version) ?? '', /CVE-2026-25506/, version);
+    assert.match(said(mungeFault(version)), /CVE-2026-25506/, version);
   for (const version of '0.5.14-6ubuntu0.1 0.5.15-2+deb12u1 0.5.15-4ubuntu0.1 0.5.16-1.1~deb13u1 0.5.16-1.1 0.5.18-1'.split(
     ' ',
   ))

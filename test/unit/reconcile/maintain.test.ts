@@ -7,7 +7,7 @@ import { clusterView } from '../model/views.ts';
 
 test('no step starts after the role has moved', async () => {
   const ran: string[] = [];
-  const steps = ['a', 'b', 'c'].map(problem => ({ problem, run: async () => void ran.push(problem) }));
+  const steps = ['a', 'b', 'c'].map(what => ({ what, run: async () => void ran.push(what) }));
   await maintain(
     steps,
     new MemoryHost(),

@@ -16,7 +16,7 @@ import { configRows } from './config-rows.ts';
 
 const bin = new URL('../../../bin/', import.meta.url).pathname;
 
-function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) =>
     `| ${cells.map(cell => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(titles), line(titles.map(() => '---')), ...rows.map(line)].join('\n');
@@ -169,6 +169,10 @@ ${eventTable(Object.entries(events).map(([name, [, about]]) => [name, about]))}
 These events appear only in the agent's log (\`journalctl -u node-agent\`):
 
 ${eventTable(Object.entries(logOnlyEvents))}
+
+## Problems
+
+[problems.md](problems.md) lists everything that \`clusterctl status\` can report.
 
 ## Metrics
 

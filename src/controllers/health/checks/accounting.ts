@@ -1,7 +1,9 @@
 // Checks on the controller that a finished job appears in the accounting.
 import { jobRecords, outputOf } from '../../../integrations/slurm/commands.ts';
-import { files, service } from '../../../integrations/slurm/names.ts';
+import { service } from '../../../integrations/slurm/names.ts';
 import { ownNode } from '../../../integrations/slurm/plan/candidates.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { HealthCheck } from '../check.ts';
 
 /** How long slurmctld may take to send a record, in seconds. */
@@ -14,7 +16,7 @@ export function accountingCheck(): HealthCheck {
   return {
     name: 'accounting',
     effect: 'warn',
-    async run(host, view): Promise<string | undefined> {
+    async run(host, view): Promise<Problem | undefined> {
       const nowS = view.wallMs / 1000;
       const isReady = ownNode(view)?.reports.some(
         each => each.service === service && each.role === 'accounting' && each.state === 'ready',
@@ -31,7 +33,7 @@ export function accountingCheck(): HealthCheck {
       if (id === foundId) return undefined;
       const query = ['sacct', '--noheader', '--allocations', '--format=jobid', `--jobs=${id}`] as const;
       if ((await outputOf(host, 'querying the accounting', query)).trim() === '')
-        return `finished jobs are missing from the accounting: see ${files.accountingLog}`;
+        return newProblem('jobs-unrecorded');
       foundId = id;
       return undefined;
     },

@@ -7,6 +7,8 @@ import { spaceAt } from '../../../host/space.ts';
 import { Task } from '../../../host/tasks.ts';
 import { folders } from '../../../integrations/slurm/names.ts';
 import { sharedFolder } from '../../../model/home.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
 import { messageOf } from '../../../model/service-error.ts';
 import { countText, sizeText } from '../../../model/text.ts';
@@ -32,15 +34,16 @@ async function isFull(host: Host, folder: string): Promise<boolean> {
 export const disksCheck: HealthCheck = {
   name: 'disks',
   effect: 'drain',
-  async run(host): Promise<string | undefined> {
+  async run(host): Promise<Problem | undefined> {
     for (const folder of [folders.spool, '/var/log'])
-      if (await isFull(host, folder)) return `the disk that contains ${folder} is full: free some space`;
+      if (await isFull(host, folder)) return newProblem('system-disk-full', { folder });
     if (!(await host.sizeOf(folders.spool))) return undefined;
     try {
       await host.writeFile(`${folders.spool}/.health`, 'ok\n', { mode: 0o600 });
       return undefined;
     } catch (error) {
-      return `cannot write to ${folders.spool} (${messageOf(error).split(',')[0]}): look for disk errors with "dmesg"`;
+      const [why = ''] = messageOf(error).split(',');
+      return newProblem('spool-unwritable', { folder: folders.spool, why });
     }
   },
 };
@@ -49,7 +52,7 @@ export const disksCheck: HealthCheck = {
 export const runCheck: HealthCheck = {
   name: 'run',
   effect: 'drain',
-  async run(host): Promise<string | undefined> {
+  async run(host): Promise<Problem | undefined> {
     if (!(await isFull(host, '/run'))) return undefined;
     const by = (await host.sizeOf('/run'))?.freeInodeShare === 0 ? ['--inodes'] : [];
     const args = ['--null', '--one-file-system', '--all', '--max-depth=1', ...by, '/run'];
@@ -57,7 +60,7 @@ export const runCheck: HealthCheck = {
       .split('\0')
       .slice(0, -2);
     const largest = rows.sort((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10))[0];
-    return `/run is full, mostly with ${largest?.replace(/^\d+\t/, '') ?? 'deleted files'}: delete what is not needed, or reboot`;
+    return newProblem('run-full', { content: largest?.replace(/^\d+\t/, '') ?? 'deleted files' });
   },
 };
 
@@ -65,7 +68,7 @@ export const runCheck: HealthCheck = {
 export const mountCheck = (folder: string): HealthCheck => ({
   name: folder.slice(1),
   effect: 'drain',
-  run: (host): Promise<string | undefined> => spaceAt(host, folder).then(() => undefined),
+  run: (host): Promise<Problem | undefined> => spaceAt(host, folder).then(() => undefined),
 });
 
 /** Only warns, because the daemons have room of their own, and nobody would clean up on a drained member. */
@@ -73,7 +76,11 @@ export function spaceCheck(): HealthCheck {
   /** For each disk that is full: the count that is running, and the result of the last one. */
   const counts = new Map<string, { readonly id: string; readonly atMs: number; text: string }>();
 
-  async function problemOf(host: Host, disk: string, { nowMs, wallMs }: Clocks): Promise<string | undefined> {
+  async function problemOf(
+    host: Host,
+    disk: string,
+    { nowMs, wallMs }: Clocks,
+  ): Promise<Problem | undefined> {
     // `mountCheck` reports a folder that does not respond.
     const space = await spaceAt(host, disk).catch(() => undefined);
     const lacksInodes = space !== undefined && space.freeInodeShare < freeInodeShareMin;
@@ -97,14 +104,17 @@ export function spaceCheck(): HealthCheck {
       const user = (await entriesOf(host, 'passwd', [String(top.uid)]))[0]?.[0] ?? `UID ${top.uid}`;
       count.text = `, and ${user} has ${lacksInodes ? countText(top.files, 'file') : sizeText(top.bytes)} in ${top.folder}`;
     }
-    return `${disk === systemFolder ? 'the system disk' : disk} is full${count.text}: delete files`;
+    return newProblem('space-low', {
+      disk: disk === systemFolder ? 'the system disk' : disk,
+      user: count.text,
+    });
   }
 
   const systemFolder = '/var/tmp';
   return {
     name: 'space',
     effect: 'warn',
-    async run(host, view): Promise<string | undefined> {
+    async run(host, view): Promise<Problem | undefined> {
       // The logins controller reports on the volume.
       for (const disk of [systemFolder, '/tmp', ...((await mountedVolume(host)) ? [] : [scratchFolder])]) {
         const problem = await problemOf(host, disk, view);

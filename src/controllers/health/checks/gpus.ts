@@ -8,8 +8,9 @@ import { isOurs } from '../../../integrations/slurm/config/generated-files.ts';
 import { files } from '../../../integrations/slurm/names.ts';
 import { ownNode } from '../../../integrations/slurm/plan/candidates.ts';
 import { gresLines } from '../../../integrations/slurm/worker/gres.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem, sentenceOf } from '../../../model/problems/catalogue.ts';
 import { ruleFor } from '../../../model/shares.ts';
-import { countText } from '../../../model/text.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { HealthCheck } from '../check.ts';
 import { highWaterMark } from './memory.ts';
@@ -24,7 +25,7 @@ async function operatorsGres(host: Host): Promise<string | undefined> {
 export const gpusCheck = (dataDir: string): HealthCheck => ({
   name: 'gpus',
   effect: 'warn',
-  async run(host, view): Promise<string | undefined> {
+  async run(host, view): Promise<Problem | undefined> {
     const { gpus, integratedGpus } = ruleFor(view, ownNode(view));
     if (gpus === 'none') return undefined;
     const all = await gpusOf(host).cards(view.nowMs, 0);
@@ -38,9 +39,10 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
       const which = others.length > 0 ? `${others.length + 1} GPUs` : `GPU ${first?.bus || first?.file}`;
       return `${which}: ${problem}`;
     });
-    const gone = `the machine has ${countText(count, 'GPU')} instead of ${most}: check the cards, or accept that with "clusterctl gpu accept ${view.self.name}"`;
-    if (count < most) texts.push(gone);
-    return texts.length > 0 ? texts.join('; ') : undefined;
+    const lost =
+      count < most ? newProblem('gpus-lost', { count, former: most, member: view.self.name }) : undefined;
+    if (texts.length === 0) return lost;
+    return newProblem('gpus-broken', { cause: [...texts, ...(lost ? [sentenceOf(lost)] : [])].join('; ') });
   },
 });
 
@@ -48,16 +50,16 @@ export const gpusCheck = (dataDir: string): HealthCheck => ({
 export const gresCheck: HealthCheck = {
   name: 'gres.conf',
   effect: 'drain',
-  async run(host, { self }): Promise<string | undefined> {
+  async run(host, { self }): Promise<Problem | undefined> {
     const broken = gpusOf(host).latest.filter(
       ({ problem, outsider, file }) => (problem !== undefined || outsider) && file !== '',
     );
     const text = broken.length === 0 ? '' : ((await operatorsGres(host)) ?? '');
     const listed = gresLines(text, self.name).flatMap(each => each.files);
     const card = broken.find(({ file }) => listed.includes(file) || /^AutoDetect=(?!off)/im.test(text));
-    return card
-      ? `your ${files.gresConf} offers the ${card.problem ? 'broken' : 'busy'} GPU ${card.file}`
-      : undefined;
+    return (
+      card && newProblem('gres-offers-bad-gpu', { state: card.problem ? 'broken' : 'busy', file: card.file })
+    );
   },
 };
 

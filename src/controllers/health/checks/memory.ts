@@ -2,6 +2,8 @@
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { HealthCheck } from '../check.ts';
 
@@ -32,12 +34,12 @@ export function memoryCheck(dataDir: string): HealthCheck {
   return {
     name: 'memory',
     effect: 'drain',
-    async run(host, view): Promise<string | undefined> {
+    async run(host, view): Promise<Problem | undefined> {
       const { self } = view;
       const present = await memoryMib(host);
       const most = await highWaterMark(host, view, file, present);
       if (present >= most * shareMin) return undefined;
-      return `the machine has ${present} MiB of memory instead of ${most}: check its modules, or accept that with "clusterctl member resume ${self.name}"`;
+      return newProblem('memory-lost', { mib: present, formerMib: most, member: self.name });
     },
     accept: host => host.removeFile(file),
   };

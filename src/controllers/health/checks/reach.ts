@@ -3,6 +3,7 @@ import { withListener } from '../../../host/listener.ts';
 import { networkOf } from '../../../integrations/slurm/config/job-files.ts';
 import { firewallAdvice } from '../../../integrations/ufw/ufw.ts';
 import { isHere } from '../../../model/drains.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
 import type { Counterparts, RequestHandlers } from '../../../reconcile/counterparts.ts';
 import type { Context } from '../../../reconcile/definition.ts';
 import type { HealthCheck } from '../check.ts';
@@ -15,7 +16,7 @@ export function reachCheck(counterparts: Counterparts): HealthCheck {
   return {
     name: 'firewall',
     effect: 'drain',
-    async run(host, { nodes, self }): Promise<string | undefined> {
+    async run(host, { nodes, self }): Promise<Problem | undefined> {
       // Each member asks its successor, so that nobody is asked by all, and the connection is used again.
       const at = nodes.findIndex(({ id }) => id === self.id);
       const others = [...nodes.slice(at + 1), ...nodes.slice(0, at)].filter(isHere);

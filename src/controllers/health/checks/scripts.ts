@@ -3,6 +3,8 @@ import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { tryRun } from '../../../host/run-checked.ts';
 import { failureUnconfined } from '../../../host/systemd.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { HealthCheck } from '../check.ts';
 
 const timeoutS = 20;
@@ -19,7 +21,7 @@ export async function scriptChecks(host: Host, configDir: string): Promise<reado
   }));
 }
 
-async function runScript(host: Host, folder: string, path: string): Promise<string | undefined> {
+async function runScript(host: Host, folder: string, path: string): Promise<Problem | undefined> {
   // This also refuses a link, because anybody may be able to replace its target.
   const unsafe = [
     folder,
@@ -39,11 +41,11 @@ async function runScript(host: Host, folder: string, path: string): Promise<stri
   ];
   const found = await tryRun(host, 'find', unsafe, { timeoutMs: commandTimeoutMs });
   const isSafe = found?.length === 0;
-  if (!isSafe)
-    return `${path} was not run: it and its folder must belong to root, and must not be links or be writable by others`;
+  if (!isSafe) return newProblem('script-unsafe', { path });
   // The agent's sandbox would hide the kernel's log and forbid tools such as smartctl.
   const output = await failureUnconfined(host, [path], timeoutS);
   if (output === undefined) return undefined;
-  if (output.includes('timeout: sending signal')) return `${path} did not finish within ${timeoutS} s`;
-  return `${path} failed${output && `: ${output.split('\n').at(-1)}`}`;
+  if (output.includes('timeout: sending signal'))
+    return newProblem('script-failed', { path, how: `did not finish within ${timeoutS} s` });
+  return newProblem('script-failed', { path, how: `failed${output && `: ${output.split('\n').at(-1)}`}` });
 }

@@ -4,6 +4,7 @@ import { type RequestOptions, request } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
 import { apiTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
@@ -45,7 +46,9 @@ export class HttpError extends ServiceError {
     const message = data?.message ?? `HTTP status ${status} ${text}`;
     // Status 500 normally indicates a temporary problem, but etcd also uses it to reject a change (etcd v3.6.7).
     const isRefused = (status < 500 && status !== 429) || /re-configuration failed/.test(message);
-    super(isRefused ? 'api-refused' : 'api-unreachable', `${what} failed: ${message}`, { hasWaited: true });
+    super(newProblem(isRefused ? 'api-refused' : 'api-unreachable', { what, cause: message }), {
+      hasWaited: true,
+    });
     this.status = status;
     this.text = text;
   }
@@ -77,7 +80,9 @@ export async function ask<Value = unknown>(
     return (shape ?? z.unknown()).parse(jsonIn(text)) as Value;
   } catch (error) {
     if (error instanceof ServiceError) throw error;
-    throw new ServiceError('api-unreachable', `${what} failed: ${messageOf(error)}`, { hasWaited: true });
+    throw new ServiceError(newProblem('api-unreachable', { what, cause: messageOf(error) }), {
+      hasWaited: true,
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 // The client for the Kubernetes API, k3s and etcd on this machine. Every failure is a ServiceError: `api-unreachable` (temporary) or
 // `api-refused`.
 import { z } from 'zod';
-import { oneLine } from '../../../model/service-error.ts';
+import { oneLine } from '../../../model/one-line.ts';
 import { bookingFrom, nodeResources, podResources } from './booking.ts';
 import { administratorIn, ask, etcdIn, HttpError, onStatus } from './https.ts';
 import { objectClient } from './objects.ts';

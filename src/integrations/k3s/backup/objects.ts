@@ -7,8 +7,10 @@ import { z } from 'zod';
 import type { Host } from '../../../host/host.ts';
 import { fromPieces, pieceOf } from '../../../host/pieces.ts';
 import type { TaskStatus } from '../../../model/backup.ts';
+import { oneLine } from '../../../model/one-line.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../../model/requests.ts';
-import { messageOf, oneLine } from '../../../model/service-error.ts';
+import { messageOf } from '../../../model/service-error.ts';
 import type { Counterparts, RequestHandlers } from '../../../reconcile/counterparts.ts';
 import { onStatus } from '../api/https.ts';
 import { collectionOf, groupPathOf, type Manifest, type Objects, objectShape } from '../api/objects.ts';
@@ -143,9 +145,7 @@ export function backupRequests(objects: Objects, counterparts: Counterparts) {
     );
     const refused = await importObjects(objects, (await promisify(gunzip)(content)).toString(), onProgress);
     if (refused.length > 0)
-      throw new Error(
-        `"clusterctl backup restore --kubernetes" tries the ${refused.length} refused objects again, such as ${refused[0]}`,
-      );
+      throw new Error(problemText('objects-refused', { count: refused.length, first: refused[0] ?? '' }));
   };
   return {
     async 'k3s.exportObjects'(host: Host) {

@@ -2,6 +2,7 @@
 
 import type { Host } from '../../../host/host.ts';
 import { runChecked } from '../../../host/run-checked.ts';
+import { newProblem, problemText } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
@@ -45,7 +46,7 @@ export class Admissions {
       if (error instanceof Waiting) return { kind: 'wait', detail: error.detail };
       if (!(error instanceof ServiceError)) throw error;
       return error.reason === 'name-in-use'
-        ? { kind: 'refused', reason: error.reason, detail: error.message }
+        ? { kind: 'refused', problem: error.problem }
         : { kind: 'wait', detail: error.message };
     } finally {
       this.#underWay.delete(key);
@@ -152,14 +153,13 @@ function assertReplaceable(view: ClusterView, node: KubeNode): void {
   if (former === '' || nodeOf(view, former)) {
     const why =
       former === '' ? 'was added to Kubernetes manually' : 'in Kubernetes belongs to another member';
-    const fix = `if that node no longer exists, run "k3s kubectl delete node ${name}" on a server`;
-    throw new ServiceError('name-in-use', `the node ${name} ${why}; ${fix}`);
+    throw new ServiceError(newProblem('name-in-use', { name, why }));
   }
   if (isGone(node)) return;
   // A removed machine stops k3s when it learns of its removal. Kubernetes takes some time to notice that a machine has gone down.
   throw wait(
     node.ready
-      ? `the previous node ${name} was removed from the cluster but is still running in Kubernetes: switch it off`
+      ? problemText('former-node-runs', { name })
       : `the previous node ${name} may still be running: its last heartbeat was less than a minute ago`,
   );
 }

@@ -5,9 +5,12 @@ import type { Host } from '../../../host/host.ts';
 import { hasJoined } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
 import { reportListMax } from '../../../model/limits.ts';
+import { oneLine } from '../../../model/one-line.ts';
 import type { OperationView } from '../../../model/operations.ts';
-import type { RoleStatus, ServiceReport } from '../../../model/report.ts';
-import { oneLine, ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
+import type { ServiceReport } from '../../../model/report.ts';
+import { failedWith, withProblems } from '../../../model/report.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { StatusOfKind } from '../../../model/statuses.ts';
 import { ageMsOf } from '../../../model/time.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
@@ -40,7 +43,7 @@ interface Observation extends Etcd {
   readonly atMs: number;
 }
 
-type Leave = NonNullable<RoleStatus['leaves']>[number];
+type Leave = NonNullable<StatusOfKind<'k3s'>['leaves']>[number];
 
 export class Coordinator implements RoleGroup {
   readonly name = 'coordinator';
@@ -102,14 +105,13 @@ export class Coordinator implements RoleGroup {
         this.#lastAtMs = this.#nowMs();
         this.#lastGoal = goal;
         const kept = await this.#keep(view);
-        const problem = kept.detail === '' ? await this.#troubles.look(this.#seen.nodes) : {};
-        this.#last = reportWith(assignment, { ...kept, ...problem, ...followed(view) });
+        const problems = kept.detail === '' ? await this.#troubles.look(this.#seen.nodes) : [];
+        this.#last = withProblems(reportWith(assignment, { ...kept, ...followed(view) }), ...problems);
       }
       return [this.#last];
     } catch (error) {
       this.#last = undefined;
-      const { reason, message: detail } = serviceErrorFrom(error);
-      return [reportWith(assignment, { state: 'failing', step: 'answering', reason, detail })];
+      return [reportWith(assignment, { ...failedWith(error), step: 'answering' })];
     }
   }
 

@@ -1,4 +1,6 @@
 // Removes nodes from etcd and from Kubernetes. Finds etcd members without a Kubernetes Node, which k3s itself cannot remove.
+
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import type { EtcdMember, Kube, KubeNode } from '../api/kube-client.ts';
@@ -49,7 +51,7 @@ export async function removeNode(kube: Kube, view: ClusterView, node: KubeNode):
 /** @throws Waiting when etcd would lose its majority without `leaving` */
 export function assertMajorityWithout(view: ClusterView, etcd: Etcd, leaving: EtcdMember): void {
   if (holdsWithout(view, etcd, leaving)) return;
-  const why = `cannot remove ${leaving.name} because etcd would lose quorum: start the other servers`;
+  const why = problemText('etcd-needs-member', { name: leaving.name });
   throw new Waiting('admission', why);
 }
 

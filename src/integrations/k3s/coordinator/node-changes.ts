@@ -3,8 +3,9 @@
 
 import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
+import { oneLine } from '../../../model/one-line.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import { hasCondition } from '../../../model/report.ts';
-import { oneLine } from '../../../model/service-error.ts';
 import { someOf } from '../../../model/text.ts';
 import { ageMsOf, type Clocks } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
@@ -141,8 +142,5 @@ export function holdUpOf(
   const named = someOf(held, { shownMax: heldPodsShownMax });
   if (forceAtMs > 0) return oneLine(`will be deleted at the drain deadline: ${named}`);
   // The fix comes first, because long lines are truncated.
-  const drain = `"clusterctl member drain ${member} --deadline 10m --requeue" (also ends SLURM jobs)`;
-  return oneLine(
-    `run ${drain} or "k3s kubectl delete pod -n NAMESPACE NAME" to delete the remaining pods: ${named}`,
-  );
+  return oneLine(problemText('pods-held', { member, pods: named }));
 }

@@ -1,8 +1,8 @@
 // Finds the problems that keep pods from working although every node is ready. They are only reported: Kubernetes itself keeps pods away from
 // a node under pressure, and SLURM jobs are not affected.
 
-import type { ServiceReport } from '../../../model/report.ts';
-import { oneLine } from '../../../model/service-error.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { Kube, KubeNode } from '../api/kube-client.ts';
 
 const lookEveryMs = 30_000;
@@ -14,7 +14,7 @@ export class Troubles {
   readonly #nowMs: () => number;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
   /** The problems of the last look, each with the time at which it was first seen. */
-  #seen = new Map<string, { readonly text: string; readonly sinceMs: number }>();
+  #seen = new Map<string, { readonly problem: Problem; readonly sinceMs: number }>();
 
   constructor(kube: Kube, nowMs: () => number) {
     this.#kube = kube;
@@ -22,31 +22,27 @@ export class Troubles {
   }
 
   /** Returns the fields for the coordinator's report. @throws ServiceError if the API does not respond */
-  async look(nodes: readonly KubeNode[]): Promise<Partial<ServiceReport>> {
+  async look(nodes: readonly KubeNode[]): Promise<readonly Problem[]> {
     const nowMs = this.#nowMs();
     if (nowMs - this.#lookedAtMs >= lookEveryMs) {
-      const found = new Map<string, string>();
+      const found = new Map<string, Problem>();
       for (const { node, why } of await this.#kube.sandboxFailures())
-        found.set(`node ${node}`, `${node} cannot start pods (${why}): see "journalctl -u 'k3s*'" there`);
-      if (await this.#kube.lacksDns())
-        found.set(
-          'dns',
-          'pods have no DNS: run "k3s kubectl -n kube-system describe pods -l k8s-app=kube-dns"',
-        );
+        found.set(`node ${node}`, newProblem('sandbox-fails', { member: node, why }));
+      if (await this.#kube.lacksDns()) found.set('dns', newProblem('dns-down'));
       this.#seen = new Map(
-        [...found].map(([key, text]) => [key, this.#seen.get(key) ?? { text, sinceMs: nowMs }]),
+        [...found].map(([key, problem]) => [key, this.#seen.get(key) ?? { problem, sinceMs: nowMs }]),
       );
       this.#lookedAtMs = nowMs;
     }
-    const texts = [
+    return [
       ...nodes
         .filter(({ ready, pressures }) => ready && pressures.length > 0)
-        .map(
-          ({ name, pressures }) =>
-            `${name} cannot start pods (${pressures.join(', ')}): run "k3s kubectl describe node ${name}"`,
+        .map(({ name, pressures }) =>
+          newProblem('node-pressure', { member: name, pressures: pressures.join(', ') }),
         ),
-      ...[...this.#seen.values()].filter(({ sinceMs }) => nowMs - sinceMs >= graceMs).map(({ text }) => text),
+      ...[...this.#seen.values()]
+        .filter(({ sinceMs }) => nowMs - sinceMs >= graceMs)
+        .map(({ problem }) => problem),
     ];
-    return texts.length === 0 ? {} : { reason: 'pods-affected', detail: oneLine(texts.join('; ')) };
   }
 }

@@ -3,6 +3,7 @@
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { runChecked } from '../../../host/run-checked.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { copyTimeoutMs, resetTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
@@ -60,7 +61,7 @@ async function copyOnce(host: Host, from: string, to: string): Promise<void> {
     await runChecked(host, program, args, {
       timeoutMs: copyTimeoutMs,
       explain: ({ stderr }) =>
-        new ServiceError('backup-failed', `cannot copy the datastore to ${to}: ${stderr}`, {
+        new ServiceError(newProblem('datastore-not-copied', { path: to, output: stderr }), {
           hasWaited: true,
         }),
     });

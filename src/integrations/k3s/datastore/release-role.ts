@@ -3,7 +3,8 @@
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
+import { failedWith } from '../../../model/report.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 import { configMark } from '../node/config-file.ts';
@@ -30,8 +31,7 @@ export async function released(
     if (installation) await end(host, installation, view.wallMs);
     return [reportWith(assignment, { state: 'released' })];
   } catch (error) {
-    const { reason, message: detail } = serviceErrorFrom(error);
-    return [reportWith(assignment, { state: 'failing', step: 'stop', reason, detail })];
+    return [reportWith(assignment, { ...failedWith(error), step: 'stop' })];
   }
 }
 

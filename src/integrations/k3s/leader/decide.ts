@@ -5,7 +5,9 @@ import { isEvacuating } from '../../../model/drains.ts';
 import { joinsOf } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
 import type { OperationView } from '../../../model/operations.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
+import { statusIn } from '../../../model/statuses.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { coordinatorAwayMs } from '../limits.ts';
 import {
@@ -18,7 +20,6 @@ import {
   serverToken,
 } from '../names.ts';
 import { isPermanent } from '../node/failures.ts';
-
 import {
   candidates,
   coordinatorOf,
@@ -84,7 +85,7 @@ function founding(view: ClusterView): Decision[] {
   const { node } = coordinator;
   const server = holdersOf(view, roles.server).find(each => each.node === node);
   if (!server) return [{ kind: 'assign', service, role: roles.server, node }];
-  const hash = server.report?.status?.caHash ?? '';
+  const hash = statusIn(server.report, 'k3s').caHash ?? '';
   return /^[0-9a-f]{64}$/.test(hash) ? [{ kind: 'keep', name: caSecret, text: hash }] : [];
 }
 
@@ -201,21 +202,15 @@ export function removalRefusal(view: ClusterView, id: string): string | undefine
   const own = servers.find(({ node }) => node === id);
   if (!own) return undefined;
   const { name } = own.member;
-  if (!view.secretNames.includes(caSecret))
-    return `${name} is creating the Kubernetes cluster: wait until "clusterctl operations" shows that it is done`;
-  if (servers.length === 1)
-    return `${name} is the only Kubernetes server and holds the only copy of the datastore: add another server first (setting "servers" in "clusterctl config edit")`;
-  if (isHere(own.member))
-    return `${name} is a Kubernetes server: remove that role first ("roles: {${name}: none}" in "clusterctl config edit")`;
-  if (!mayLose(view, own))
-    return `Kubernetes has lost quorum and cannot remove ${name}: start the other servers, or run "clusterctl k3s recover"`;
+  if (!view.secretNames.includes(caSecret)) return problemText('server-founding', { member: name });
+  if (servers.length === 1) return problemText('only-datastore', { member: name });
+  if (isHere(own.member)) return problemText('still-a-server', { member: name, roles: `{${name}: none}` });
+  if (!mayLose(view, own)) return problemText('removal-needs-quorum', { member: name });
   return undefined;
 }
 
 /** Returns the reason why an operator must not discard the Kubernetes cluster now, or undefined if no server is ready. */
 export function forgetRefusal(view: ClusterView): string | undefined {
   const names = readyServers(view).map(({ name }) => name);
-  return names.length === 0
-    ? undefined
-    : `Kubernetes is still running on ${names.join(', ')}: run "clusterctl k3s forget" only if the Kubernetes cluster cannot be recovered`;
+  return names.length === 0 ? undefined : problemText('still-running', { names: names.join(', ') });
 }

@@ -2,10 +2,10 @@
 
 import { hasJoined } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
+import { statusIn } from '../../../model/statuses.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { roles } from '../names.ts';
 import { isPermanent } from '../node/failures.ts';
-
 import {
   coordinatorOf,
   type Holder,
@@ -43,7 +43,7 @@ export function unjoinableServers(view: ClusterView): readonly Holder[] {
     const latest = serverJoins(view).findLast(each => each.token === token);
     const hasFailed = latest?.outcome === 'failed' && isPermanent(latest.reason);
     const saysBetter = isHere(member) && report?.state !== 'failing';
-    const isLongAway = coordinator?.report?.status?.lostServers?.includes(token) === true;
+    const isLongAway = statusIn(coordinator?.report, 'k3s').lostServers?.includes(token) === true;
     return (hasFailed && !saysBetter) || (isAway(member) && isLongAway);
   });
 }

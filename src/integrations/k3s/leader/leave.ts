@@ -4,6 +4,8 @@ import { isHere } from '../../../model/drains.ts';
 import { reportOf } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
 import type { OperationView } from '../../../model/operations.ts';
+import { reportText } from '../../../model/report.ts';
+import { statusIn } from '../../../model/statuses.ts';
 import type { ClusterView, Decision } from '../../../model/view.ts';
 import { roles } from '../names.ts';
 import { coordinatorOf, nodeOf } from '../view.ts';
@@ -23,7 +25,7 @@ export interface LeaveProgress {
 export function leaveProgress(view: ClusterView, operation: OperationView): LeaveProgress {
   const { node, token } = operation;
   const coordinator = coordinatorOf(view);
-  const leave = coordinator?.report?.status?.leaves?.find(each => each.token === token);
+  const leave = statusIn(coordinator?.report, 'k3s').leaves?.find(each => each.token === token);
   const assignment = view.assignments.find(each => each.token === token);
   const isRevoked = assignment === undefined;
   const isDeleted = isRevoked || leave?.isGone === true;
@@ -37,7 +39,7 @@ export function leaveProgress(view: ClusterView, operation: OperationView): Leav
     isDrained: isDeleted || leave?.isDrained === true,
     isDeleted,
     hasStopped: isRevoked && (isAway || report?.state === 'released'),
-    waitsFor: cannotStop ? report.detail : leave?.waitsFor || undefined,
+    waitsFor: cannotStop ? reportText(report) : leave?.waitsFor || undefined,
   };
 }
 

@@ -4,13 +4,20 @@
 
 import { service } from '../../../model/k3s.ts';
 import type { OperationView } from '../../../model/operations.ts';
+import type { ProblemCode } from '../../../model/problems/catalogue.ts';
+import { faultOf, reportText } from '../../../model/report.ts';
+import { statusIn } from '../../../model/statuses.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { roles } from '../names.ts';
-
 import { coordinatorOf, holdersOf, isAway } from '../view.ts';
 
 /** Reason codes that a server reports when it cannot recover the cluster. */
-const unable = ['no-datastore', 'no-snapshot', 'snapshot-of-other-cluster', 'foreign-k3s'];
+const unable: readonly (ProblemCode | undefined)[] = [
+  'no-datastore',
+  'no-snapshot',
+  'snapshot-of-other-cluster',
+  'foreign-k3s',
+];
 
 export interface RecoveryProgress {
   /** Set if the recovery cannot go on. */
@@ -25,12 +32,12 @@ export interface RecoveryProgress {
 export function recoveryProgress(view: ClusterView, recovery: OperationView): RecoveryProgress {
   const { id, node } = recovery;
   const servers = holdersOf(view, roles.server);
-  const status = servers.find(each => each.node === node)?.report?.status;
-  const hasReset = status?.recovered === id;
+  const status = statusIn(servers.find(each => each.node === node)?.report, 'k3s');
+  const hasReset = status.recovered === id;
   const isAlone = servers.every(each => each.node === node) && stillServing(view, node).length === 0;
   return {
     failure: failureOf(view, recovery),
-    isAble: hasReset || status?.canRecover === id,
+    isAble: hasReset || status.canRecover === id,
     isFenced: hasReset || isAlone,
     hasReset,
   };
@@ -42,8 +49,8 @@ function failureOf(view: ClusterView, { id, node }: OperationView): RecoveryProg
   const server = holdersOf(view, roles.server).find(each => each.node === node);
   if (!server) return { reason: 'no-server', detail: 'the member is no longer a Kubernetes server' };
   const { report } = server;
-  const isUnable = report?.state === 'failing' && report.step === 'check' && unable.includes(report.reason);
-  return isUnable ? report : undefined;
+  const isUnable = report?.state === 'failing' && report.step === 'check' && unable.includes(faultOf(report));
+  return isUnable ? { reason: faultOf(report) ?? '', detail: reportText(report) } : undefined;
 }
 
 /** Revokes the roles of all other servers, and makes the chosen server the coordinator. */

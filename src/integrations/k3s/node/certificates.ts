@@ -2,13 +2,18 @@
 // (docs.k3s.io, cli/certificate). Without a restart, k3s stops working after a year.
 import { X509Certificate } from 'node:crypto';
 import type { Host } from '../../../host/host.ts';
-import { oneLine } from '../../../model/service-error.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { certificateWarningMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { type Kind, unitOf } from './service-unit.ts';
 
 /** Returns a message that lists the expiring certificates and explains how to renew them, or undefined if none are expiring. */
-export async function certificateProblem(host: Host, kind: Kind, nowMs: number): Promise<string | undefined> {
+export async function certificateProblem(
+  host: Host,
+  kind: Kind,
+  nowMs: number,
+): Promise<Problem | undefined> {
   const folder = `${folders.data}/${kind === 'server' ? 'server/tls' : 'agent'}`;
   // Skip CA certificates, because a restart does not renew them.
   const names = (await host.listFolder(folder)).filter(name => name.endsWith('.crt') && !/-ca\./.test(name));
@@ -17,10 +22,7 @@ export async function certificateProblem(host: Host, kind: Kind, nowMs: number):
     if (endOf(await host.readFile(`${folder}/${name}`)) < nowMs + certificateWarningMs) ending.push(name);
   return ending.length === 0
     ? undefined
-    : oneLine(
-        // The fix comes first, because long lines are truncated.
-        `k3s certificates have expired or will expire soon: run "systemctl restart ${unitOf(kind)}" to renew them; pods keep running (${ending.join(', ')})`,
-      );
+    : newProblem('certificates-end', { unit: unitOf(kind), names: ending.join(', ') });
 }
 
 /** The certificate's expiry time; infinity if the file cannot be parsed, for example because k3s is still writing it. */

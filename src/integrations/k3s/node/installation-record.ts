@@ -2,6 +2,7 @@
 // was set up outside ClusterOS, so the agent never changes it.
 import { z } from 'zod';
 import type { Host } from '../../../host/host.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
@@ -26,8 +27,7 @@ export async function readInstallation(host: Host, file: string): Promise<Instal
   try {
     return shape.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    const detail = `the k3s installation record ${file} is damaged. To rejoin, stop k3s, move /var/lib/rancher/k3s aside, delete the record and run "systemctl restart node-agent"`;
-    throw new ServiceError('mark-damaged', detail, { isPermanent: true });
+    throw new ServiceError(newProblem('mark-damaged', { file }), { isPermanent: true });
   }
 }
 
@@ -77,9 +77,5 @@ export function isOf(
 }
 
 export function foreignK3s(): ServiceError {
-  return new ServiceError(
-    'foreign-k3s',
-    'k3s on this machine was not set up by ClusterOS and will not be changed. To add the machine to this cluster, run "k3s-uninstall.sh" (or move /var/lib/rancher/k3s aside), then "systemctl restart node-agent"',
-    { isPermanent: true },
-  );
+  return new ServiceError(newProblem('foreign-k3s'), { isPermanent: true });
 }

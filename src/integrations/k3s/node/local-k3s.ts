@@ -2,6 +2,7 @@
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
@@ -67,8 +68,7 @@ export function placeOf(host: Host, view: ClusterView): Place {
   const member = nodeOf(view, view.self.id);
   const device = host.interfaceWith(view.self.ip);
   if (member && device !== undefined) return { member, device };
-  const detail = `no network interface has this machine's address ${view.self.ip}: run "clusterctl doctor"`;
-  throw new ServiceError('interface-missing', detail, { hasWaited: true });
+  throw new ServiceError(newProblem('address-missing', { ip: view.self.ip }), { hasWaited: true });
 }
 
 /**
@@ -80,7 +80,7 @@ export async function letIn(view: ClusterView, counterparts: Counterparts, role:
   const answer = await askForAdmission(view, counterparts, role);
   if (!answer) throw new Waiting('admission', 'waiting for the coordinator to respond');
   if (answer.kind === 'wait') throw new Waiting('admission', answer.detail);
-  if (answer.kind === 'refused') throw new ServiceError(answer.reason, answer.detail, { hasWaited: true });
+  if (answer.kind === 'refused') throw new ServiceError(answer.problem, { hasWaited: true });
   return answer.token;
 }
 

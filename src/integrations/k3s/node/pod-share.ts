@@ -5,9 +5,11 @@ import type { Host } from '../../../host/host.ts';
 import { numbersIn, processorsOf } from '../../../host/processors.ts';
 import { systemctl } from '../../../host/systemd.ts';
 import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../../model/division.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { withConditions } from '../../../model/report.ts';
-import { messageOf, oneLine } from '../../../model/service-error.ts';
+import { withConditions, withProblems } from '../../../model/report.ts';
+import { messageOf } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { Ledger } from '../../../reconcile/ledger.ts';
@@ -91,8 +93,8 @@ export class PodShare {
     const unconfined = await confineCores(host, granted).then(() => undefined, messageOf);
     const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusComment);
     const marked = hasRuntime ? withConditions(report, 'gpus-for-pods') : report;
-    const warning = (reason: string, detail: string) =>
-      report.state === 'ready' && report.detail === '' ? { ...marked, reason, detail } : marked;
+    const warning = (problem: Problem) =>
+      report.state === 'ready' && report.detail === '' ? withProblems(marked, problem) : marked;
     const booked =
       this.#confirmed === JSON.stringify(granted) ? undefined : await ownBooking(view, counterparts);
     if (booked) {
@@ -101,18 +103,12 @@ export class PodShare {
       // A restart does not end the pods that use a GPU.
       if (fitsIn({ ...booked, gpus: false }, granted)) this.#excess = undefined;
       else await this.#restartOnce(host, view.nowMs);
-      if (this.#confirmed === '')
-        return warning(
-          'share-exceeded',
-          'Kubernetes still books more than its share. If this lasts, delete the pods that use a GPU here, and write "kubelet-arg+" in your own k3s settings',
-        );
+      if (this.#confirmed === '') return warning(newProblem('share-exceeded'));
     }
-    if (unconfined)
-      return warning('cores-unconfined', oneLine(`pods can use the cores of jobs: ${unconfined}`));
-    if (!fitsIn(sharesOf(view, own)?.pods ?? granted, granted))
-      return warning('share-pending', 'pods get their whole share when the running jobs have ended');
+    if (unconfined) return warning(newProblem('cores-unconfined', { cause: unconfined }));
+    if (!fitsIn(sharesOf(view, own)?.pods ?? granted, granted)) return warning(newProblem('share-pending'));
     if (granted.gpus && !hasRuntime && own.facts.gpus?.some(({ vendor }) => vendor === 'nvidia'))
-      return warning('no-gpu-runtime', 'pods cannot use the GPUs yet: run "clusterctl gpu enable"');
+      return warning(newProblem('no-gpu-runtime'));
     return marked;
   }
 }

@@ -5,8 +5,10 @@
 import { confMark, textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { succeeds } from '../../../host/run-checked.ts';
-import { oneLine, ServiceError } from '../../../model/service-error.ts';
-import type { Warning } from '../../../reconcile/definition.ts';
+import { oneLine } from '../../../model/one-line.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
@@ -43,14 +45,14 @@ export async function removeDamagedPrograms(host: Host, dataFolder: string): Pro
   if (exitCode === 0) return;
   // Only exit code 1 shows that the programs are damaged.
   if (exitCode !== 1) {
-    const detail = `cannot check the k3s programs: ${oneLine(stderr)}. Run "sha256sum --check .sha256sums" in ${current}/bin`;
-    throw new ServiceError('unexpected', detail, { hasWaited: true });
+    throw new ServiceError(newProblem('programs-unchecked', { output: stderr, folder: current }), {
+      hasWaited: true,
+    });
   }
   const folder = (await host.run('readlink', [current], options)).stdout.trim();
   const isUnpacked = /\/data\/[0-9a-f]{64}$/.test(folder);
   if (isUnpacked && (await succeeds(host, 'rm', ['-rf', '--', folder], options))) return;
-  const detail = `the k3s programs are damaged: delete the folder that ${current} points to`;
-  throw new ServiceError('unexpected', detail, { hasWaited: true });
+  throw new ServiceError(newProblem('programs-damaged', { folder: current }), { hasWaited: true });
 }
 
 /** It obeys the labels of any user's image, and they can name a program that it then runs as root (containerd 2.1, plugins/restart). */
@@ -94,20 +96,16 @@ export async function enableImageSync(host: Host): Promise<void> {
 }
 
 /** Returns a warning for each of our settings that the operator's template lacks. */
-export async function templateWarnings(host: Host): Promise<readonly Warning[]> {
-  const { path, text } = (await operatorTemplate(host)) ?? {};
-  if (text === undefined) return [];
-  const damage: Warning = [
-    'a power cut can damage new container images',
-    `set "sync_fs = true" under ${diffService} in ${path}`,
-  ];
-  const escalation: Warning = [
-    "a user's image can run a program as root",
-    `add ${restartPlugin} to disabled_plugins in ${path}`,
-  ];
+export async function templateWarnings(host: Host): Promise<readonly Problem[]> {
+  const template = await operatorTemplate(host);
+  if (!template) return [];
+  const { path, text } = template;
+  const syncs = /^\s*sync_fs\s*=\s*true/m.test(text);
   return [
-    ...(/^\s*sync_fs\s*=\s*true/m.test(text) ? [] : [damage]),
-    ...(text.includes(restartPlugin) ? [] : [escalation]),
+    ...(syncs ? [] : [newProblem('images-unsynced', { section: diffService, path })]),
+    ...(text.includes(restartPlugin)
+      ? []
+      : [newProblem('restart-plugin-on', { plugin: restartPlugin, path })]),
   ];
 }
 

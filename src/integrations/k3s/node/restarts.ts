@@ -3,9 +3,17 @@
 // attempt to start k3s.
 
 import { backoffMs } from '../../../host/backoff.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import { type ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
 import { action, failure, type Step } from '../../../reconcile/step.ts';
-import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
+import {
+  crashLoopStarts,
+  healthyAfterMs,
+  restartFirstMs,
+  restartMaxMs,
+  settleMs,
+  startDeadlineMs,
+} from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
 
 /** The state of k3s on this machine, as observed by a pass. */
@@ -37,6 +45,8 @@ export class Restarts {
   #launchError: ServiceError | undefined;
   /** True if the next start should skip the backoff and ignore the old log. */
   #isFixed = true;
+  /** Why k3s has last exited, unless it has been ready since. */
+  #lastExit: ServiceError | undefined;
 
   /** Monotonic time of the last start; negative infinity if this process has not started k3s. */
   get startedAtMs(): number {
@@ -70,6 +80,7 @@ export class Restarts {
     if (this.#launchError)
       return this.waitMs(life) > 0 ? failure('start', this.#launchError.message, this.#launchError) : start;
     const error = errorFrom('k3s has exited', life.output);
+    this.#lastExit = error;
     const mustWait = isPermanent(error.reason) || this.waitMs(life) > 0;
     return mustWait ? failure('start', error.message, error) : start;
   }
@@ -97,10 +108,12 @@ export class Restarts {
    */
   progress({ output, nowMs }: Life, what: string): string {
     this.#soundAtMs ??= nowMs;
+    // Otherwise, a k3s that exits after each start would look as if it were starting for most of the time.
+    if (this.#lastExit && this.#count >= crashLoopStarts) throw this.#lastExit;
     if (nowMs - this.#soundAtMs > startDeadlineMs)
       throw errorFrom(`k3s has not become ready (${what})`, output);
     const found = failureIn(output);
-    return found ? `${what}: ${found.failure.fix} (${found.line})` : what;
+    return found ? problemText(found.failure.code, { what, line: found.line }) : what;
   }
 
   started({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): void {
@@ -143,6 +156,7 @@ export class Restarts {
   ready(nowMs: number): void {
     this.#soundAtMs = nowMs;
     this.#wasReady = true;
+    this.#lastExit = undefined;
   }
 
   /**
@@ -151,5 +165,6 @@ export class Restarts {
    */
   fixed(): void {
     this.#isFixed = true;
+    this.#lastExit = undefined;
   }
 }

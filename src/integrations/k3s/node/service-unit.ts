@@ -9,7 +9,8 @@ import { evictUsers } from '../../../host/port-holders.ts';
 import { runChecked } from '../../../host/run-checked.ts';
 import { runInUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
-import { ServiceError } from '../../../model/service-error.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
+import { ServiceError, unexpected } from '../../../model/service-error.ts';
 import { commandTimeoutMs, k3sMemoryGibMax, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
 import { apiPort, etcdPorts, folders, kubeletPort, localPorts } from '../names.ts';
 import { enableImageSync, removeDamagedPrograms, removeEmptied } from './power-cut.ts';
@@ -29,9 +30,14 @@ const dropInFile = (kind: Kind) => `${unitFile(kind)}.d/10-clusteros.conf`;
 
 /** True if k3s is running as `kind`, regardless of how it was started. */
 export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
-  return ['active', 'activating', 'reloading', 'deactivating'].includes(
-    await propertyOf(host, kind, 'ActiveState'),
-  );
+  const isUp = async () =>
+    ['active', 'activating', 'reloading', 'deactivating'].includes(
+      await propertyOf(host, kind, 'ActiveState'),
+    );
+  if (await isUp()) return true;
+  // The unit stays inactive while its start waits in the queue of systemd, which takes seconds on a busy machine.
+  const isQueued = /^[1-9]/.test(await propertyOf(host, kind, 'Job'));
+  return isQueued || (await isUp());
 }
 
 /** The k3s log since the last start, newest line last; empty when there is no log. */
@@ -46,13 +52,9 @@ export async function logOf(host: Host, kind: Kind): Promise<string> {
 }
 
 async function propertyOf(host: Host, kind: Kind, name: string): Promise<string> {
-  const { stdout } = await systemctl(
-    host,
-    'show',
-    '--value',
-    `--property=${name}`,
-    `${unitOf(kind)}.service`,
-  );
+  const unit = `${unitOf(kind)}.service`;
+  const { stdout, hasTimedOut } = await systemctl(host, 'show', '--value', `--property=${name}`, unit);
+  if (hasTimedOut) throw new ServiceError(newProblem('systemd-slow', { unit }), { hasWaited: true });
   return stdout.trim();
 }
 
@@ -146,8 +148,7 @@ export async function stopK3s(host: Host, kind: Kind): Promise<void> {
   await systemctl(host, 'stop', '--no-block', `${unitOf(kind)}.service`);
   const limits = { timeoutMs: stopTimeoutMs, pollMs: stopPollMs };
   if (await waitUntil(host, limits, async () => !(await isRunning(host, kind)))) return;
-  const detail = `k3s ${kind} did not stop in time: check whether its disk is responding`;
-  throw new ServiceError('k3s-does-not-stop', detail, { hasWaited: true });
+  throw new ServiceError(newProblem('k3s-does-not-stop', { kind }), { hasWaited: true });
 }
 
 /** Stops k3s and its containers. @throws ServiceError when k3s does not stop in time */
@@ -195,7 +196,7 @@ export async function forgetUnit(host: Host, kind: Kind): Promise<void> {
 }
 
 export function missingK3s(): ServiceError {
-  return new ServiceError('k3s-missing', 'k3s is not installed: run "clusterctl k3s enable"', {
+  return new ServiceError(newProblem('k3s-missing'), {
     isPermanent: true,
   });
 }
@@ -213,6 +214,29 @@ async function commanded(
   await runChecked(host, program, args, {
     timeoutMs,
     explain: ({ stderr, stdout }) =>
-      new ServiceError('unexpected', `${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`),
+      unexpected(`${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`),
   });
+}
+
+/** Resolves with the last line that matches `pattern` among those that the running k3s has logged within `withinS`, or at all. */
+export async function searchLog(
+  host: Host,
+  kind: Kind,
+  pattern: string,
+  withinS?: number,
+): Promise<string | undefined> {
+  const invocation = await propertyOf(host, kind, 'InvocationID');
+  if (invocation === '') return undefined;
+  const period = withinS === undefined ? [] : [`--since=-${withinS}s`];
+  const search = [
+    `_SYSTEMD_INVOCATION_ID=${invocation}`,
+    `--grep=${pattern}`,
+    ...period,
+    '--lines=1',
+    '--output=cat',
+  ];
+  const { stdout } = await host.run('journalctl', [...search, '--quiet', '--no-pager'], {
+    timeoutMs: commandTimeoutMs,
+  });
+  return stdout.split('\n').findLast(line => new RegExp(pattern).test(line));
 }

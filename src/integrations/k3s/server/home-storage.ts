@@ -5,6 +5,7 @@ import { confMark, textOf, textOrEmpty } from '../../../host/file-text.ts';
 import { isMounted } from '../../../host/home-mount.ts';
 import type { Host } from '../../../host/host.ts';
 import { storageInUse, volumesFolder } from '../../../model/home.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
@@ -50,7 +51,7 @@ async function checkFolder(host: Host): Promise<string | undefined> {
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
   // The shared storage may map a member's root user to the `nobody` user.
   if (/^directory (root|nobody)$/.test(stdout.trim())) return undefined;
-  return `cannot use ${volumesFolder} for Kubernetes because it belongs to another user: remove the folder`;
+  return problemText('volumes-folder-foreign', { folder: volumesFolder });
 }
 
 /** @param helper an image with a shell, used to create and delete the volume folders */

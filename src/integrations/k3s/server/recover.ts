@@ -5,6 +5,8 @@ import type { Host } from '../../../host/host.ts';
 import { succeeds } from '../../../host/run-checked.ts';
 import { settingsIn } from '../../../model/k3s.ts';
 import type { OperationOf } from '../../../model/operations.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
@@ -34,26 +36,16 @@ async function assertRecoverable(
   snapshot: string,
 ): Promise<void> {
   const traces = await tracesOf(host);
-  const failure = (reason: string, detail: string) =>
-    new ServiceError(reason, detail, { isPermanent: true, hasWaited: true });
+  const failure = (problem: Problem) => new ServiceError(problem, { isPermanent: true, hasWaited: true });
   if (snapshot === '') {
     if (traces.isMember && isOf(view, installation)) return;
-    throw failure(
-      'no-datastore',
-      'this server has no datastore for this cluster: choose another server with "clusterctl k3s recover"',
-    );
+    throw failure(newProblem('no-datastore'));
   }
   if (isForeign(traces, installation, view)) throw foreignK3s();
   if (!(await host.listFolder(folders.snapshots)).includes(snapshot))
-    throw failure(
-      'no-snapshot',
-      `snapshot ${snapshot} not found on this server: run "clusterctl k3s snapshot list"`,
-    );
+    throw failure(newProblem('no-snapshot', { snapshot }));
   if ((await secretOfSnapshot(host, view, snapshot)) === undefined)
-    throw failure(
-      'snapshot-of-other-cluster',
-      `snapshot ${snapshot} belongs to another Kubernetes cluster, or predates "clusterctl k3s forget": its server token does not match`,
-    );
+    throw failure(newProblem('snapshot-of-other-cluster', { snapshot }));
 }
 
 /**
@@ -102,7 +94,7 @@ async function prepareServer(host: Host, view: ClusterView, snapshot: string): P
   // The snapshot might be encrypted with an old token. If so, the coordinator switches to the current token after startup.
   const secret = await secretOfSnapshot(host, view, snapshot);
   if (secret === undefined)
-    throw new ServiceError('no-snapshot', `cannot read the snapshot ${snapshot}`, { hasWaited: true });
+    throw new ServiceError(newProblem('no-snapshot', { snapshot }), { hasWaited: true });
   const token = `${present.slice(0, present.lastIndexOf(':') + 1)}${secret}`;
   await writeServerFiles(host, token, serverConfig(placeOf(host, view), settingsIn(view), 'cluster-init'));
   // A restore requires k3s's own token file, even if the configuration specifies a different token file (k3s, pkg/cli/server).

@@ -7,6 +7,7 @@ import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
+import { statusIn } from '../../../model/statuses.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { action, type Step } from '../../../reconcile/step.ts';
@@ -22,7 +23,6 @@ import { writeInstallation } from '../node/installation-record.ts';
 import { inspect, letIn, type Means, type OwnK3s } from '../node/local-k3s.ts';
 import type { Life } from '../node/restarts.ts';
 import { logOf, startK3s, stopK3s } from '../node/service-unit.ts';
-
 import { coordinatorOf, holdersOf, leaveOf, readyServers } from '../view.ts';
 import { formerTokens, secretIn, startedWithOf, tokenFrom, writeServerFiles } from './server-files.ts';
 
@@ -285,7 +285,7 @@ function isReencrypted(view: ClusterView): boolean {
   const coordinator = coordinatorOf(view)?.node;
   const { report } = holdersOf(view, roles.server).find(({ node }) => node === coordinator) ?? {};
   const isOther = coordinator !== view.self.id;
-  return isOther && report?.status?.serverTokenId === view.secretId(serverToken.name);
+  return isOther && statusIn(report, 'k3s').serverTokenId === view.secretId(serverToken.name);
 }
 
 /** The value for the join setting of a server that does not create the cluster; undefined if there is no server to join. */

@@ -3,6 +3,8 @@ import { z } from 'zod';
 import { storageInUse } from '../../../model/home.ts';
 import { settingsIn } from '../../../model/k3s.ts';
 import { type Tenant, tenantsIn } from '../../../model/namespaces.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
 import { settingsIn as usersIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
@@ -81,7 +83,7 @@ export class Namespaces {
    * @param authority the certificate of the servers' CA, in base64
    * @throws Waiting, ServiceError
    */
-  async keep(view: ClusterView, authority: string): Promise<readonly string[]> {
+  async keep(view: ClusterView, authority: string): Promise<readonly Problem[]> {
     // It would look as if everybody had been removed, and all pods would be stopped.
     if (view.settings.users && !usersIn(view))
       throw new Waiting('settings', "this version of ClusterOS cannot read the users' settings");
@@ -104,14 +106,14 @@ export class Namespaces {
       webhookManifest(authority),
     ]);
     await keepLocalClass(this.#objects, hasSharedFolders);
-    const problems: string[] = [];
+    const problems: Problem[] = [];
     let waiting: Waiting | undefined;
     // What one user has done to her namespace must not hold up the others.
     const attempt = (namespace: string, work: Promise<void>) =>
       work.catch(error => {
         if (error instanceof Waiting) waiting = error;
         else if (!(error instanceof ServiceError)) throw error;
-        else problems.push(`namespace ${namespace}: ${error.message}`);
+        else problems.push(newProblem('namespace-incomplete', { namespace, cause: error.message }));
       });
     for (const each of seen.namespaces.values())
       if (ownerLabel in each.labels && !tenants.some(tenant => isOf(tenant, each)))
@@ -155,8 +157,8 @@ export class Namespaces {
     const { namespace, id, kind } = tenant;
     const present = seen.namespaces.get(namespace);
     if (present && !isOf(tenant, present)) {
-      const fix = `delete it, or hand it over with "kubectl label --overwrite namespace ${namespace} ${ownerLabel}=${id}"`;
-      throw new ServiceError('api-refused', `it does not belong to the ${kind} ${tenant.name}: ${fix}`);
+      const label = `${ownerLabel}=${id}`;
+      throw new ServiceError(newProblem('namespace-foreign', { kind, owner: tenant.name, namespace, label }));
     }
     const members = tenant.members.map(({ uid }) => uid);
     const before = present ? membersOf(present) : [];

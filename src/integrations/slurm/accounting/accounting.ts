@@ -7,6 +7,7 @@ import type { Host } from '../../../host/host.ts';
 import { keepOriginal } from '../../../host/originals.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../../model/view.ts';
@@ -86,7 +87,7 @@ export async function missingAccountingStep(
     action(part, summary, () =>
       mutex.run(async () => {
         if (view.roleLease.stands(token)) return run();
-        throw new ServiceError('role-moved', 'accounting has moved to another node', { hasWaited: true });
+        throw new ServiceError(newProblem('role-moved', { role: 'accounting' }), { hasWaited: true });
       }),
     );
   if (!(await registration.isSeen(host)) && !(await databaseAnswers(host)))

@@ -7,6 +7,7 @@ import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { runChecked } from '../../../host/run-checked.ts';
 import { readScript } from '../../../host/scripts.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { outputOf } from '../commands.ts';
 import { asUser, awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
@@ -169,11 +170,11 @@ const dumpEnd = '-- Dump completed';
 /** Replaces the database with a dump. @throws ServiceError */
 export async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
   const text = `${work}/load.sql`;
-  const damaged = (why: string) => {
-    const fix = 'move the file aside to start without accounting data';
-    const detail = `cannot load ${files.accountingDump} (${why}): ${fix}`;
-    return new ServiceError('accounts-damaged', detail, { isPermanent: true, hasWaited: true });
-  };
+  const damaged = (why: string) =>
+    new ServiceError(newProblem('accounts-damaged', { file: files.accountingDump, why }), {
+      isPermanent: true,
+      hasWaited: true,
+    });
   await host.ensureFolder(work, { mode: 0o711 });
   try {
     // gzip gives the unpacked file the same owner.
@@ -203,10 +204,8 @@ export async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
 export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTimeoutMs): Promise<number> {
   const text = `${work}/dump.sql`;
   const roomBytes = await host.roomIn(folders.accounting, 'daemons');
-  if (roomBytes !== undefined && roomBytes < accountsRoomBytesMin) {
-    const detail = `not enough disk space under ${folders.accounting} to dump the accounting data: free some space`;
-    throw new ServiceError('accounts-no-room', detail, { hasWaited: true });
-  }
+  if (roomBytes !== undefined && roomBytes < accountsRoomBytesMin)
+    throw new ServiceError(newProblem('accounts-no-room'), { hasWaited: true });
   await host.ensureFolder(work, { mode: 0o711 });
   try {
     const args = ['--no-defaults', `--socket=${databaseSocket}`, '--single-transaction', '--skip-dump-date'];
@@ -217,8 +216,8 @@ export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTi
     await outputOf(host, 'compressing the accounting dump', pack, timeoutMs);
     const content = (await host.readFile(`${text}.gz`)) ?? new Uint8Array();
     if (content.length > accountsBytesMax) {
-      const detail = `the accounting dump is ${Math.ceil(content.length / 2 ** 20)} MiB, but at most ${accountsBytesMax / 2 ** 20} MiB can be copied with the queue: keep the records for fewer months, or run your own slurmdbd`;
-      throw new ServiceError('accounts-too-large', detail, { isPermanent: true, hasWaited: true });
+      const sizes = { mib: Math.ceil(content.length / 2 ** 20), mibMax: accountsBytesMax / 2 ** 20 };
+      throw new ServiceError(newProblem('accounts-too-large', sizes), { isPermanent: true, hasWaited: true });
     }
     await host.writeFile(files.accountingDump, content, { mode: 0o600, owner: 'slurm' });
     return content.length;

@@ -5,6 +5,7 @@ import type { Host } from '../../../host/host.ts';
 import { outputBytesMax } from '../../../host/limits.ts';
 import { runChecked } from '../../../host/run-checked.ts';
 import { readScript } from '../../../host/scripts.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { AnswerTo, RequestOf } from '../../../model/requests.ts';
 import { errorFrom } from '../errors.ts';
 import { sendsRecords } from './registration.ts';
@@ -22,8 +23,7 @@ export async function linesOf(
   args: readonly string[],
   outputMax = outputBytesMax,
 ): Promise<readonly string[]> {
-  if (!(await sendsRecords(host)))
-    throw new Error('past jobs are not recorded: see "Turn on accounting" in slurm.md');
+  if (!(await sendsRecords(host))) throw new Error(problemText('no-job-history'));
   const options = { timeoutMs: 70_000, outputMax, env: { SLURM_TIME_FORMAT: '%s', SLURM_BITSTR_LEN: '0' } };
   const stdout = await runChecked(host, 'bash', ['-c', script, 'bash', ...args], {
     ...options,

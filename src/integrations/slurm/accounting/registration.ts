@@ -2,6 +2,7 @@
 import { Backoff } from '../../../host/backoff.ts';
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
@@ -56,7 +57,7 @@ export class Registration {
       return action('registered', 'restart slurmctld, so that it registers with slurmdbd', () =>
         stopDaemon(host, slurmctld, controllerStopTimeoutMs),
       );
-    const detail = `jobs are not recorded, because slurmctld does not register with slurmdbd: see ${files.accountingLog}`;
-    return failure('registered', detail, new ServiceError('not-recording', detail, { hasWaited: true }));
+    const error = new ServiceError(newProblem('not-recording'), { hasWaited: true });
+    return failure('registered', error.message, error);
   }
 }

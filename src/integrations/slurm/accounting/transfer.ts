@@ -18,26 +18,33 @@ const exported = `${folders.accounting}/exported.sql.gz`;
 const loading = { timeoutMs: 30_000, pollMs: 1000 };
 
 /**
- * Resolves with a piece of the compressed history.
+ * Dumps the database for a backup. Resolves with false if that is impossible, so that the backup gets an earlier dump. `regularDumps`
+ * reports the cause.
  * @param stateToken resolves with the token of the role assignment that the state folder belongs to
- * @throws Error if there is no dump
  */
-export async function accountsPiece(
+export async function dumpAccounts(
   host: Host,
-  offset: number,
   mutex: SerialQueue,
   stateToken: () => Promise<number>,
-): Promise<Piece> {
+): Promise<boolean> {
+  const isLoaded = async () => await hasLoaded(host, await stateToken());
+  await waitUntil(host, loading, isLoaded);
+  return await mutex.run(
+    async () =>
+      (await isLoaded()) &&
+      (await dumpContent(host).then(
+        () => true,
+        () => false,
+      )),
+  );
+}
+
+/** Resolves with a piece of the last dump, which is compressed. @throws Error if there is none */
+export async function accountsPiece(host: Host, offset: number): Promise<Piece> {
   if (offset === 0) {
-    const isLoaded = async () => await hasLoaded(host, await stateToken());
-    await waitUntil(host, loading, isLoaded);
-    await mutex.run(async () => {
-      // The last dump is a few seconds old, which is better than none. `regularDumps` reports a lasting failure.
-      if (await isLoaded()) await dumpContent(host).catch(() => {});
-      const content = await host.readFile(files.accountingDump);
-      if (!content) throw new Error('the accounting has no dump yet');
-      await host.writeFile(exported, content, { mode: 0o600, isVolatile: true });
-    });
+    const content = await host.readFile(files.accountingDump);
+    if (!content) throw new Error('the accounting has no dump yet');
+    await host.writeFile(exported, content, { mode: 0o600, isVolatile: true });
   }
   return await pieceOf(host, exported, offset);
 }

@@ -4,7 +4,8 @@
 import { wasKilled } from '../../../host/child-process.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
-import { oneLine, ServiceError } from '../../../model/service-error.ts';
+import { oneLine } from '../../../model/one-line.ts';
+import { unexpected } from '../../../model/service-error.ts';
 import { confCheckTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
@@ -37,7 +38,7 @@ export async function faultIn(host: Host, text: string): Promise<string | undefi
     const { exitCode, stdout, stderr } = outcome;
     if (exitCode === 0) return await contradictionIn(host);
     if (wasKilled(outcome))
-      throw new ServiceError('unexpected', `cannot check the SLURM settings: ${stderr}`, { hasWaited: true });
+      throw unexpected(`cannot check the SLURM settings: ${stderr}`, { hasWaited: true });
     const output = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
     return oneLine(output.replace(/^Unable to process configuration.*/m, '')) || undefined;
   } finally {

@@ -1,6 +1,7 @@
 // Computes the resources that SLURM registers for a machine: memory for jobs, and features that jobs and partitions can require. Pure.
 
 import { sharesOf } from '../../../model/division.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { Partition, SlurmSettings } from '../../../model/slurm.ts';
 import { refusalOf, settingsOf } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
@@ -17,7 +18,7 @@ export function unreadableSettings({ settings }: ClusterView): string | undefine
   const decided = settings[service];
   const refusal = decided && refusalOf(decided);
   if (!refusal) return undefined;
-  return `cannot read the SLURM settings in log entry ${decided.version} (${refusal}): upgrade ClusterOS on this node, or apply the settings again`;
+  return problemText('slurm-settings-unreadable', { version: decided.version, why: refusal });
 }
 
 /**

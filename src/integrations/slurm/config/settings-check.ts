@@ -1,6 +1,7 @@
 // Checks new SLURM settings before they are committed: whether SLURM accepts them, what they change, and which jobs they would terminate.
 
 import type { Host } from '../../../host/host.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import { accountingPackages } from '../../../model/releases.ts';
 import type { Refused } from '../../../model/schema.ts';
 import {
@@ -65,7 +66,10 @@ async function refusalOf(
   const unable = settings.accounting.enabled && !isComing ? withoutAccounting(view) : [];
   if (unable.length > 0)
     return {
-      refused: `slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add ${accountingPackages.join(' ')}". That skips a member with MySQL`,
+      refused: problemText('accounting-not-installed', {
+        names: unable.join(', '),
+        packages: accountingPackages.join(' '),
+      }),
       path: ['accounting'],
     };
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
@@ -123,10 +127,7 @@ async function endedJobs(
 ): Promise<readonly string[]> {
   if (touched.length === 0 || !controllerAssignment(view)) return [];
   const queue = await squeue(host, '--all', '--format', '%P').catch(() => undefined);
-  if (queue === undefined)
-    return [
-      'terminate an unknown number of jobs, because the queue cannot be read (run the command on a node where "squeue" works)',
-    ];
+  if (queue === undefined) return [problemText('queue-unknown')];
   const queued = queue.split(/[\s,]+/);
   return touched.flatMap(({ name }) => {
     const count = queued.filter(each => each === name).length;

@@ -6,6 +6,7 @@ import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { hasJoined, reportOf } from '../../../model/joins.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { plainSettings } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
@@ -14,6 +15,7 @@ import type { Copies } from '../../../reconcile/copies.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
 import { roleLeaseMarginMs, roleLeaseMs } from '../../../reconcile/limits.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { canKeepAccounts } from '../accounting/accounting.ts';
 import { squeue } from '../commands.ts';
@@ -37,10 +39,11 @@ import { versionComment } from '../plan/versions.ts';
 import { markFormer, noteTakeover } from '../unsaved-jobs/former-state.ts';
 import { withoutStartLines } from '../unsaved-jobs/guarded-start.ts';
 import type { LeaseLender } from './handover.ts';
+import type { HangWatch } from './hangs.ts';
 import type { ControllerLease } from './lease.ts';
 import { pauseScheduling } from './scheduling-pause.ts';
 import {
-  answers,
+  askQueue,
   awaitController,
   type ConfRefusal,
   diskProblem,
@@ -60,6 +63,7 @@ export interface ControllerParts {
   /** The lease that the agent must renew to keep slurmctld running. */
   readonly lease: ControllerLease;
   readonly lender: LeaseLender;
+  readonly hangs: HangWatch;
   /** Since when the lease has been expired although a majority is reachable, on the clock of `RoleLeaseView.knownForMs`. */
   readonly unconfirmed: { sinceMs: number | undefined };
 }
@@ -118,9 +122,15 @@ export async function missingControllerStep(
   // start.
   if ((await takenBy(host, takenFile)) < assignment.token)
     return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
-  if (!(await answers(host)))
+  const answer = await askQueue(host);
+  const hang = parts.hangs.stepFor(host, { pid, answer, nowMs: view.nowMs });
+  if (hang) return hang;
+  if (answer !== 'answered')
     return action('answering', 'wait for slurmctld to respond', async () => {
-      await awaitController(host);
+      const hasAnswered = await awaitController(host);
+      // Retries would each wait for their timeout, and the watch for a hang needs short passes.
+      if (!hasAnswered && answer === 'silent')
+        throw new Waiting('answering', 'waiting for slurmctld to respond');
       await squeue(host);
     });
   const present = withoutStartLines(await textOrEmpty(host, files.controllerConf));
@@ -223,8 +233,7 @@ async function pausedStep(
   if (nowMs - (unconfirmed.sinceMs ?? nowMs) < failoverMs(view))
     return waiting('answering', `slurmctld is paused: ${why}`);
   // The other members see this node as alive, so the role moves only if this node asks for it.
-  const detail = `slurmctld is paused, because the leader does not confirm this node's role in time: check its disk and network`;
-  return failure('answering', why, new ServiceError('unconfirmed', detail, { hasWaited: true }));
+  return failure('answering', why, new ServiceError(newProblem('unconfirmed'), { hasWaited: true }));
 }
 
 /** The next step needed before slurmctld can start with the previous controller's state; undefined if none is needed. */
@@ -298,15 +307,10 @@ async function takeOver(
   const { copy, missed, silent } = await copies.newestFrom(present, takeOverTimeoutMs);
   const mayHaveNewer = silent.length > 0 && view.roleLease.knownForMs(assignment.token) < silentCopyTimeoutMs;
   if (missed.length > 0 || mayHaveNewer)
-    throw new ServiceError('newer-copy', newerCopyText, { hasWaited: true });
-  if (!copy && previous) throw new ServiceError('no-copy', noCopyText, { hasWaited: true });
+    throw new ServiceError(newProblem('newer-copy'), { hasWaited: true });
+  if (!copy && previous) throw new ServiceError(newProblem('no-copy'), { hasWaited: true });
   return copy?.token;
 }
-
-const newerCopyText =
-  'could not fetch the newer copy of the queue from another node: the agent is trying again';
-const noCopyText =
-  'no standby node has a copy of the previous controller\'s queue: start that controller again (check "clusterctl members")';
 
 /** Token of the role assignment that this machine's state folder belongs to; 0 if there is none. */
 export async function takenBy(host: Host, takenFile: string): Promise<number> {

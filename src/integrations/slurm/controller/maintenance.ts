@@ -1,4 +1,6 @@
 // Lists the steps that the active controller runs in every pass, once slurmctld is responding.
+
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceRecord } from '../../../model/state/command.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
@@ -13,6 +15,7 @@ import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
 import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
 import { endedAllocations, endedJobs } from './ended-jobs.ts';
 import { keepNodes } from './node-states.ts';
+import { strandedJobs } from './stranded-jobs.ts';
 import { submitterWatch } from './submitters.ts';
 
 export function controllerMaintenance(parts: {
@@ -24,45 +27,48 @@ export function controllerMaintenance(parts: {
   const { counterparts, copies, queueUsers, record } = parts;
   return [
     {
-      problem: 'cannot update the nodes in slurmctld',
-      warns: true,
+      what: 'cannot update the nodes in slurmctld',
+      warns: 'slurm-upkeep',
       async run(host, view) {
         await keepNodeConf(host, view, true);
         await keepNodes(host, view);
       },
     },
+    { what: 'cannot list the jobs of absent members', run: strandedJobs },
     {
-      problem: 'cannot create a log file',
+      what: 'cannot create a log file',
       async run(host) {
         for (const daemon of [slurmctld, slurmdbd]) await reopenRotatedLog(host, daemon);
       },
     },
-    { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
-    { problem: 'cannot release the resources of ended jobs', run: endedAllocations(counterparts) },
-    { problem: 'cannot check whether jobs ran twice', run: repeatedJobs(counterparts, record) },
+    { what: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
+    { what: 'cannot release the resources of ended jobs', run: endedAllocations(counterparts) },
+    { what: 'cannot check whether jobs ran twice', run: repeatedJobs(counterparts, record) },
     {
-      problem: 'a failover would lose new jobs, because the queue cannot be copied',
-      warns: true,
+      what: 'a failover would lose new jobs, because the queue cannot be copied',
+      warns: 'slurm-upkeep',
       async run() {
         const problem = copies.problem();
         if (problem !== undefined) throw new Error(problem);
       },
     },
-    { problem: 'cannot check who may submit jobs', warns: true, run: submitterWatch(counterparts) },
+    { what: 'cannot check who may submit jobs', warns: 'slurm-upkeep', run: submitterWatch(counterparts) },
     {
-      problem: 'cannot check the user IDs',
+      what: 'cannot check the user IDs',
       // Skip this check if an earlier step has set `detail`. A report can describe only one problem, and the earlier steps find more urgent
       // problems.
-      run: async (host, view, { detail }) => (detail === '' ? queueUsers.check(host, view) : {}),
+      run: queueUsers.check,
     },
     {
-      problem: 'lost jobs have not been resubmitted yet',
-      warns: true,
-      async run(host, _view, { detail }) {
+      what: 'lost jobs have not been resubmitted yet',
+      warns: 'slurm-upkeep',
+      async run(host) {
         const problem = await unrecordedMutex.run(() =>
           offerUnrecorded(host, jobs => record(jobs.map(recordOf))),
         );
-        return { detail: [detail, problem].filter(Boolean).join('; ') };
+        return problem === undefined
+          ? {}
+          : { problems: [newProblem('jobs-not-resubmitted', { cause: problem })] };
       },
     },
   ];

@@ -3,8 +3,9 @@
 import { dirname } from 'node:path';
 import { isGenerated, logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
-import { isTimeout, succeeds } from '../../../host/run-checked.ts';
+import { isTimeout } from '../../../host/run-checked.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
@@ -76,8 +77,7 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
 }
 
 function expired(): ServiceError {
-  const why = 'this node lost contact with a majority of the voters, so slurmctld must not run here';
-  return new ServiceError('lease-expired', why, { hasWaited: true });
+  return new ServiceError(newProblem('lease-expired'), { hasWaited: true });
 }
 
 async function startAnswering(host: Host, start: Start): Promise<void> {
@@ -117,26 +117,30 @@ async function startController(
 const missingFile = /cannot stat file (\S+): .*retrying/;
 
 /**
- * Waits for slurmctld to respond. A timeout is not an error, because slurmctld may still be loading a large queue.
+ * Resolves with whether slurmctld responds within a few seconds. A timeout is not an error, because slurmctld may still be loading a large queue.
  * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file; Waiting
  */
-export async function awaitController(host: Host): Promise<void> {
+export async function awaitController(host: Host): Promise<boolean> {
   const times = { timeoutMs: controllerAnswerTimeoutMs, pollMs: stopPollMs };
+  let answer = 'failed';
   await waitUntil(host, times, async () => {
     // Check the port first. If the local slurmctld does not respond, SLURM's commands try the other controllers, which takes several
     // seconds if one of them is down.
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
-    if (listens && (await answers(host))) return true;
+    if (listens) answer = await askQueue(host);
+    if (answer === 'answered') return true;
     // Each query would wait for its timeout, and only the next pass writes the new address into slurm.conf.
     if (listens && (await hasLostAddress(host)))
       throw new Waiting('answering', 'waiting for the address of this machine');
     const log = (await logEnd(host, files.controllerLog)).trimEnd();
     const file = missingFile.exec(log.slice(log.lastIndexOf('\n') + 1).slice(0, logLineLengthMax))?.[1];
-    if (file === undefined) return false;
-    const detail = `slurmctld needs ${file}, which does not exist`;
-    throw new ServiceError('conf-file-missing', detail, { hasWaited: true });
+    if (file !== undefined)
+      throw new ServiceError(newProblem('conf-file-missing', { file }), { hasWaited: true });
+    // A query that has timed out has used up the time.
+    return answer === 'silent';
   });
+  return answer === 'answered';
 }
 
 async function hasLostAddress(host: Host): Promise<boolean> {
@@ -145,8 +149,14 @@ async function hasLostAddress(host: Host): Promise<boolean> {
   return ip !== undefined && host.addresses().length > 0 && !host.addresses().includes(ip);
 }
 
-export async function answers(host: Host): Promise<boolean> {
-  return await succeeds(host, 'squeue', ['--noheader'], { timeoutMs: slurmQueryTimeoutMs });
+export async function askQueue(
+  host: Host,
+  timeoutMs = slurmQueryTimeoutMs,
+): Promise<'answered' | 'silent' | 'failed'> {
+  // Root has hardly any jobs, so the length of the queue does not delay the answer.
+  const { exitCode, hasTimedOut } = await host.run('squeue', ['--noheader', '--user=root'], { timeoutMs });
+  if (exitCode === 0) return 'answered';
+  return hasTimedOut ? 'silent' : 'failed';
 }
 
 /** Whether the process is paused (proc(5): state T). A paused process keeps its port open but does not respond. */
@@ -213,6 +223,5 @@ export async function diskProblem(host: Host): Promise<ServiceError | undefined>
   const roomBytes =
     (await host.roomIn(folders.state, 'daemons')) ?? (await host.roomIn(folders.stateParent, 'daemons'));
   if (roomBytes === undefined || roomBytes >= stateRoomBytesMin) return undefined;
-  const detail = `the disk containing ${folders.state} is full, so slurmctld cannot save its queue: free some space`;
-  return new ServiceError('state-disk-full', detail, { isPermanent: true });
+  return new ServiceError(newProblem('state-disk-full'), { isPermanent: true });
 }

@@ -3,8 +3,9 @@
 
 import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
+import { oneLine } from '../../../model/one-line.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { oneLine, serviceErrorFrom } from '../../../model/service-error.ts';
+import { failedWith } from '../../../model/report.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
@@ -40,7 +41,7 @@ export async function standBy(
   { former, node, token }: Assignment,
 ): Promise<readonly ServiceReport[]> {
   const { copies } = settings;
-  const report = { service, token, step: '', reason: '', detail: '' };
+  const report = { service, token, step: '', detail: '' };
   const reports: ServiceReport[] = [];
   const wasHolder = former?.node === view.self.id;
   // The assignment that the state folder belongs to; 0 if this machine has not taken it.
@@ -55,8 +56,7 @@ export async function standBy(
     if (wasHolder)
       reports.push({ ...report, role: 'controller', state: 'released', detail: oneLine(lost ?? '') });
   } catch (error) {
-    const { reason, message: detail } = serviceErrorFrom(error);
-    return [{ ...report, role: 'controller', state: 'failing', step: 'release', reason, detail }];
+    return [{ ...report, ...failedWith(error), role: 'controller', step: 'release' }];
   }
   const candidates = controllerCandidates(view);
   const holder = candidates.find(({ id }) => id === node);
@@ -65,7 +65,7 @@ export async function standBy(
   if (!isCandidate) return reports;
   const standby = { ...report, role: 'standby', step: 'copy' };
   const full = await diskProblem(host);
-  if (full) return [...reports, { ...standby, state: 'failing', reason: full.reason, detail: full.message }];
+  if (full) return [...reports, { ...standby, ...failedWith(full) }];
   if ((copies.newest()?.token ?? 0) >= token) return [...reports, { ...standby, state: 'ready', step: '' }];
   const detail = `copying ${folders.state} from ${holder?.name ?? 'the controller'}`;
   return [...reports, { ...standby, state: 'starting', detail }];

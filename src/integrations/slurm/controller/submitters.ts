@@ -3,6 +3,7 @@
 import { confMark, keepFiles } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { type Account, clashOf, isPerson } from '../../../model/accounts.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import { removedUsers, settingsIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
@@ -49,9 +50,7 @@ export function submitterWatch(counterparts: Counterparts) {
       ...removed.map(({ uid, name }) => `${uid} ${name} was removed from the cluster`),
       ...uids().flatMap(uid => {
         const clash = clashOf(survey, uid);
-        return clash === undefined
-          ? []
-          : `${uid} ${clash}: ask an administrator to run "clusterctl user add" for you`;
+        return clash === undefined ? [] : `${uid} ${problemText('uid-clash', { clash })}`;
       }),
     ];
     await keepFiles(host, {

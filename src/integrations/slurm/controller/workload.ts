@@ -1,5 +1,6 @@
 // Lists the SLURM cluster's jobs and allocated resources, and cancels jobs. Runs on the member with the controller role.
 import type { Host } from '../../../host/host.ts';
+import { problemText } from '../../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import type { Allocation, Job, Workload } from '../../../model/workload.ts';
 import { jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
@@ -147,9 +148,7 @@ export async function cancelJob(
 export function idForScancel(id: string): string {
   const tasks = tasksIn(id);
   if (id.includes(':') && !(tasks >= 1 && tasks <= cancelledTasksMax))
-    throw new Error(
-      `cannot cancel job ${id} because its array index range is invalid or too large: run scancel on a member`,
-    );
+    throw new Error(problemText('array-too-large', { id }));
   return id.replace(/%\d+/, '').replace(/(\d+)-\d+:(\d+)/, (range, first: string, step: string) => {
     const length = tasksIn(`[${range}]`);
     return Array.from({ length }, (_, at) => Number(first) + at * Number(step)).join(',');

@@ -9,6 +9,7 @@ import { evictUsers } from '../../../host/port-holders.ts';
 import { runChecked } from '../../../host/run-checked.ts';
 import { agentUnit, controlPlane, inUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { errorFrom } from '../errors.ts';
 import { logLineLengthMax, logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
@@ -49,7 +50,7 @@ export const slurmdbd: Daemon = {
 };
 
 /** The `limit` of a step that starts a daemon. @param goal changes when an earlier failure no longer says anything */
-export const startLimitOf = ({ log }: Daemon, goal = '') => ({ goal, burst: 5, hint: `see ${log}` });
+export const startLimitOf = ({ log }: Daemon, goal = '') => ({ goal, burst: 5, place: log });
 
 /** Process ID of a daemon; undefined if it is not running. */
 export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number | undefined> {
@@ -126,8 +127,7 @@ export async function startDaemon(
   if (isLaunched && (await waitUntil(host, times, isRunning))) return;
   const logged = await logEnd(host, log, logLength);
   const isStarting = isLaunched && !/fatal|error/i.test(logged) && (await hasProcess(host, daemon));
-  if (isStarting || wasKilled(launch))
-    throw new ServiceError(slowStart, `${program} is slow to start: the machine may be overloaded`);
+  if (isStarting || wasKilled(launch)) throw new ServiceError(newProblem(slowStart, { program }));
   const printed = await journalOf(host, unit);
   throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || launch.stderr);
 }
@@ -199,16 +199,17 @@ export async function awaitAnswer(
   });
   if (isReady) return;
   // The daemon may be replaying its log after a crash, or updating its tables.
-  const detail = `${daemon.program} is not responding yet: see ${daemon.log}`;
-  throw new ServiceError(`${daemon.program}-silent`, detail, { hasWaited: true });
+  throw new ServiceError(newProblem('daemon-silent', { program: daemon.program, log: daemon.log }), {
+    hasWaited: true,
+  });
 }
 
 /** Returns an error that explains why a daemon exited, based on the last lines of its log. */
 export async function deathOf(host: Host, daemon: Daemon): Promise<ServiceError> {
   const tail = (await logEnd(host, daemon.log)).trim().split('\n').slice(-logTailLines).join('\n');
-  const { reason, isPermanent, message } = errorFrom(attempt(daemon), fatalLineOf(tail));
+  const { problem, isPermanent } = errorFrom(attempt(daemon), fatalLineOf(tail));
   // Do not retry in this pass, because waiting will not bring the daemon back.
-  return new ServiceError(reason, message, { isPermanent, hasWaited: true });
+  return new ServiceError(problem, { isPermanent, hasWaited: true });
 }
 
 /**
@@ -236,8 +237,7 @@ export async function killDaemon(host: Host, { program }: Daemon, pid: number): 
   await host.signal(pid, 'SIGKILL');
   const times = { timeoutMs: stopDaemonTimeoutMs, pollMs: stopPollMs };
   if (await waitUntil(host, times, async () => !(await host.isRunning(pid, program)))) return;
-  const detail = `${program} (process ${pid}) did not stop after SIGKILL: check whether its disk is responding`;
-  throw new ServiceError('daemon-does-not-stop', detail);
+  throw new ServiceError(newProblem('daemon-does-not-stop', { program, pid }));
 }
 
 function attempt({ program, log }: Daemon): string {

@@ -4,6 +4,7 @@
 import type { Host } from '../../../host/host.ts';
 import { systemdReloadTimeoutMs } from '../../../host/limits.ts';
 import { runChecked } from '../../../host/run-checked.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 
 const units: readonly string[] = ['slurmctld.service', 'slurmd.service', 'munge.service'];
@@ -20,13 +21,11 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
   const contents = await Promise.all(which.map(unit => host.readFile(fileOf(unit))));
   const due = which.filter((_, at) => contents[at]?.length !== 0);
   if (due.length === 0) return;
-  const fix = `move ${due.map(fileOf).join(', ')} aside, then run "systemctl mask ${due.join(' ')}"`;
+  const args = { files: due.map(fileOf).join(', '), units: due.join(' ') };
   await runChecked(host, 'systemctl', ['mask', ...due], {
     timeoutMs: systemdReloadTimeoutMs,
-    explain({ stderr }) {
-      const detail = `cannot mask SLURM's systemd units (${stderr.trim()}): ${fix}`;
-      return new ServiceError('unit-not-masked', detail, { hasWaited: true });
-    },
+    explain: ({ stderr }) =>
+      new ServiceError(newProblem('unit-not-masked', { ...args, output: stderr }), { hasWaited: true }),
   });
 }
 

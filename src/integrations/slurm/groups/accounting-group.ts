@@ -4,7 +4,8 @@ import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { messageOf, oneLine } from '../../../model/service-error.ts';
+import { failedWith } from '../../../model/report.ts';
+import { messageOf, unexpected } from '../../../model/service-error.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
@@ -50,17 +51,17 @@ export class AccountingGroup implements RoleGroup {
     });
     this.#maintenance = [
       {
-        problem: 'new users cannot submit jobs, and limits are not up to date',
-        warns: true,
+        what: 'new users cannot submit jobs, and limits are not up to date',
+        warns: 'slurm-upkeep',
         run: regularAssociations(),
       },
-      { problem: 'sacct may lack the last jobs', warns: true, run: regularCatchUps() },
+      { what: 'sacct may lack the last jobs', warns: 'slurm-upkeep', run: regularCatchUps() },
       {
-        problem: 'a failover would lose accounting data',
-        warns: true,
+        what: 'a failover would lose accounting data',
+        warns: 'slurm-upkeep',
         run: (host, view, { token }) => dump(host, view, token),
       },
-      { problem: 'old records were not deleted', run: regularPurges(trustedMs) },
+      { what: 'old records were not deleted', run: regularPurges(trustedMs) },
     ];
   }
 
@@ -108,10 +109,8 @@ export class AccountingGroup implements RoleGroup {
         service,
         role,
         token,
-        state: 'failing',
         step: 'slurmdbd',
-        reason: 'unexpected',
-        detail: oneLine(lost),
+        ...failedWith(unexpected(lost)),
       },
     ];
   }

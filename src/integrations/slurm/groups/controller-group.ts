@@ -1,8 +1,9 @@
 // The roles `controller` and `standby`. This group also writes slurm.conf, on every member that has SLURM.
 
 import type { Host } from '../../../host/host.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { serviceErrorFrom } from '../../../model/service-error.ts';
+import { failedWith, withProblems } from '../../../model/report.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import { maintain } from '../../../reconcile/reconciler.ts';
@@ -12,6 +13,7 @@ import { sendsRecords } from '../accounting/registration.ts';
 import { keepNodeConf } from '../config/node-conf.ts';
 import { settingsIn } from '../config/node-resources.ts';
 import { missingControllerStep } from '../controller/controller.ts';
+import { HangWatch } from '../controller/hangs.ts';
 import { controllerMaintenance } from '../controller/maintenance.ts';
 import type { ConfRefusal } from '../controller/slurmctld.ts';
 import { standBy } from '../controller/standby.ts';
@@ -35,7 +37,7 @@ export class ControllerGroup implements RoleGroup {
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#maintenance = controllerMaintenance(parts);
-    const memory = { refusal: this.#refusal, unconfirmed: { sinceMs: undefined } };
+    const memory = { refusal: this.#refusal, unconfirmed: { sinceMs: undefined }, hangs: new HangWatch() };
     this.#role = new RoleReconciler(parts, (host, view, assignment) =>
       missingControllerStep(host, view, assignment, { ...parts, ...memory }),
     );
@@ -55,9 +57,8 @@ export class ControllerGroup implements RoleGroup {
     try {
       await this.#configure(host, view);
     } catch (error) {
-      const { reason, message: detail } = serviceErrorFrom(error);
       const role = this.#isController ? 'controller' : 'standby';
-      return [{ service, role, token, state: 'failing', step: 'slurmctld', reason, detail }];
+      return [{ service, role, token, step: 'slurmctld', ...failedWith(error) }];
     }
     if (!this.#isController) return standBy(host, this.#parts, view, assignment);
     const report = await this.#role.pass(host, view, assignment, onReport);
@@ -83,15 +84,12 @@ export class ControllerGroup implements RoleGroup {
 
 function withLimitsWarning(view: ClusterView, report: ServiceReport): ServiceReport {
   const ignoresLimits = !settingsIn(view).accounting.enabled && hasLimits(view);
-  if (!ignoresLimits || report.detail) return report;
-  const detail = 'the limits of users have no effect: see "Turn on accounting" in slurm.md';
-  return { ...report, reason: 'limits-off', detail };
+  return ignoresLimits ? withProblems(report, newProblem('limits-off')) : report;
 }
 
 /** Adds to the report either the settings version that slurmctld is using, or the reason why slurmctld rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
   const version = view.settings[service]?.version ?? 0;
   if (text === '') return { ...report, settingsVersion: version };
-  const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl config edit"`;
-  return { ...report, detail, status: { ...report.status, rejectedVersion: version } };
+  return withProblems({ ...report, rejectedVersion: version }, newProblem('settings-rejected', { why }));
 }

@@ -2,9 +2,9 @@
 import { dirname } from 'node:path';
 import type { Host } from '../../../host/host.ts';
 import { rebootsIn } from '../../../model/operations.ts';
+import { newProblem, problemText } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { withConditions } from '../../../model/report.ts';
-import { oneLine } from '../../../model/service-error.ts';
+import { faultOf, withConditions, withProblems } from '../../../model/report.ts';
 import { someOf } from '../../../model/text.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
@@ -29,7 +29,11 @@ import { Trial } from '../worker/trial.ts';
 import { missingWorkerStep } from '../worker/worker.ts';
 import { type OnReport, type Parts, RoleReconciler, withKey } from './parts.ts';
 
-const listJobs: MaintenanceStep = { problem: 'cannot list the running jobs', warns: true, run: jobsLeft };
+const listJobs: MaintenanceStep = {
+  what: 'cannot list the running jobs',
+  warns: 'slurm-upkeep',
+  run: jobsLeft,
+};
 
 export class WorkerGroup implements RoleGroup {
   readonly name = 'worker';
@@ -54,7 +58,7 @@ export class WorkerGroup implements RoleGroup {
     );
     this.#mungeCause = mungeCheck(counterparts, mutex);
     this.#repairs = repairsWith(foreignDrain);
-    this.#checkUsers = { problem: 'cannot check the user IDs', run: userWatch(counterparts) };
+    this.#checkUsers = { what: 'cannot check the user IDs', run: userWatch(counterparts) };
     this.#trial = trialFile === undefined ? undefined : new Trial(trialFile, counterparts);
   }
 
@@ -84,13 +88,13 @@ export class WorkerGroup implements RoleGroup {
     const report = await maintain(this.#repairs, host, view, withKey(view, joined));
     // Until slurmctld has drained the node, an empty list of jobs says nothing.
     if (hasDrain(view) && this.#foreignDrain.holds())
-      return await maintain([listJobs], host, view, { ...report, state: 'draining', reason: '' });
+      return await maintain([listJobs], host, view, { ...report, state: 'draining', problems: [] });
     return withConfinement(view, await this.#prove(host, view, report));
   }
 
   /** Shows that the node can run a job, and that its users match. A report has room for only the first warning. */
   async #prove(host: Host, view: ClusterView, report: ServiceReport): Promise<ServiceReport> {
-    if (report.reason) return report;
+    if (faultOf(report)) return report;
     if (this.#trial && !hasDrain(view)) {
       const tried = await this.#trial.after(host, view, report, this.#foreignDrain.node);
       if (tried !== report) return tried;
@@ -106,21 +110,21 @@ function repairsWith(foreignDrain: ForeignDrain): readonly MaintenanceStep[] {
   const lostEndings = new LostEndings();
   return [
     {
-      problem: 'the node gets no jobs',
-      warns: true,
+      what: 'the node gets no jobs',
+      warns: 'slurm-upkeep',
       run: (host, view) => stuckSteps.end(host, foreignDrain.node, view.nowMs),
     },
     {
-      problem: 'cannot requeue the jobs that have lost their locks',
+      what: 'cannot requeue the jobs that have lost their locks',
       run: (host, view) => requeueAfterLostLocks(host, view.self.name),
     },
     {
-      problem: 'cannot requeue the jobs whose end SLURM has missed',
+      what: 'cannot requeue the jobs whose end SLURM has missed',
       run: (host, view) => lostEndings.requeue(host, view.self.name, view.nowMs),
     },
     {
-      problem: 'cannot resume the node in SLURM',
-      warns: true,
+      what: 'cannot resume the node in SLURM',
+      warns: 'slurm-upkeep',
       run: (host, view) => foreignDrain.keep(host, view),
     },
   ];
@@ -133,7 +137,7 @@ async function explainUnready(
   report: ServiceReport,
   cause: Partial<ServiceReport>,
 ): Promise<ServiceReport> {
-  const explained = { ...report, ...cause, detail: oneLine(cause.detail ?? report.detail) };
+  const explained = { ...report, ...cause };
   const isIdle = hasDrain(view) && (await cannotHaveJobs(host, view, report));
   return isIdle ? { ...explained, conditions: ['idle'] } : explained;
 }
@@ -141,10 +145,8 @@ async function explainUnready(
 /** Adds to a worker's report that its resources change when it is idle. */
 function withResize(report: ServiceReport, change: string): ServiceReport {
   if (change === 'shrinks') return withConditions(report, 'must-shrink');
-  const isNews = change === 'grows' && report.state === 'ready' && report.reason === '';
-  return isNews
-    ? { ...report, detail: 'jobs get the new resources once the node is idle: to hurry that, drain it' }
-    : report;
+  const isNews = change === 'grows' && report.state === 'ready' && faultOf(report) === undefined;
+  return isNews ? withProblems(report, newProblem('resources-pending')) : report;
 }
 
 /** Reports which packages to install if the cluster uses SLURM but this member cannot run it. The report is not an error. */
@@ -154,20 +156,17 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
   const missing: string[] = [];
   if ((await host.which('slurmd')) === undefined) missing.push('slurm-wlm');
   if ((await host.which('munged')) === undefined) missing.push('munge');
-  const restart = 'run "systemctl restart node-agent"';
   const detail =
     missing.length === 0
-      ? `SLURM was installed after the agent started: ${restart}`
-      : `install ${missing.join(' and ')}, then ${restart}`;
-  return [{ service, role: 'worker', token: 0, state: 'absent', step: '', reason: '', detail }];
+      ? problemText('agent-restart-needed', { software: 'SLURM' })
+      : problemText('slurm-not-installed', { packages: missing.join(' and ') });
+  return [{ service, role: 'worker', token: 0, state: 'absent', step: '', detail }];
 }
 
 /** Adds a note to a ready worker's report if the worker cannot enforce job memory limits. */
 function withConfinement(view: ClusterView, report: ServiceReport): ServiceReport {
-  if (report.state !== 'ready' || report.detail !== '' || confines(view)) return report;
-  const detail =
-    'jobs can use more memory than they requested: this machine lacks the controllers of cgroup v2';
-  return { ...report, detail };
+  if (report.state !== 'ready' || confines(view)) return report;
+  return withProblems(report, newProblem('jobs-unconfined'));
 }
 
 /** Lets a broken node be drained, although it cannot ask slurmctld for its jobs. */

@@ -5,12 +5,13 @@
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
+import { faultOf } from '../../../model/report.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { munged, stopDaemon } from '../daemons/daemons.ts';
 import { mungeCheckMs } from '../limits.ts';
-import { files } from '../names.ts';
 import { controllerNode } from '../plan/candidates.ts';
 import { every } from './interval.ts';
 
@@ -23,21 +24,22 @@ export function mungeCheck(
   let cause: Partial<ServiceReport> = {};
   /** Whether munged on this node has already been restarted for this problem. A restart rules out an old key as the cause. */
   let isRestarted = false;
-  return async (host, view, { state, reason }) => {
+  return async (host, view, report) => {
+    const { state } = report;
+    const mayBeMunge = faultOf(report) === 'munge-key-rejected' || faultOf(report) === 'credential-expired';
     if (state === 'ready') isRestarted = false;
-    if (state !== 'failing' || !['munge-key-rejected', 'clock-skew'].includes(reason)) return {};
+    if (state !== 'failing' || !mayBeMunge) return {};
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
     if (!isDue(view.nowMs)) return cause;
     const credential = await counterparts.ask(controller, 'slurm.credential', null);
     cause = credential === undefined ? {} : await causeIn(host, credential, controller.name);
     // The key file on this machine is correct, but munged may still be running with an older key.
-    if (cause.reason === 'munge-key-differs' && !isRestarted) {
+    if (faultOf(cause) === 'munge-key-differs' && !isRestarted) {
       isRestarted = true;
       isDue = every(mungeCheckMs);
       await mutex.run(() => stopDaemon(host, munged));
-      const detail = `munged is using a different key on this machine than on ${controller.name}: the agent is restarting munged`;
-      return { ...cause, detail };
+      return { problems: [newProblem('munge-key-stale', { controller: controller.name })] };
     }
     return cause;
   };
@@ -48,17 +50,13 @@ async function causeIn(host: Host, credential: string, controller: string): Prom
   const options = { timeoutMs: commandTimeoutMs, input: credential };
   const { stdout, stderr } = await host.run('unmunge', [], options);
   const output = `${stdout}${stderr}`;
-  if (/Invalid credential/i.test(output)) {
-    const fix = `run "kill $(cat ${munged.pidFile})" on that machine, and the agent will restart munged with ${files.mungeKey}`;
-    const detail = `munged on ${controller} is not using the cluster's munge key: ${fix}`;
-    return { reason: 'munge-key-differs', detail };
-  }
+  if (/Invalid credential/i.test(output))
+    return { problems: [newProblem('munge-key-differs', { controller })] };
   if (!/(Rewound|Expired) credential/i.test(output)) return {};
   const secondsOf = (name: string) =>
     Number(new RegExp(`^${name}_TIME:.*\\((\\d+)\\)`, 'm').exec(output)?.[1]);
   // munge tolerates up to five minutes of clock skew. Round to minutes, so that the report rarely changes.
   const minutes = Math.round((secondsOf('DECODE') - secondsOf('ENCODE')) / 60);
-  const differs = minutes > 0 ? `${minutes} min ahead of` : `${-minutes} min behind`;
-  const detail = `the clock on this machine is ${differs} the clock on ${controller}: synchronise both clocks with NTP ("timedatectl set-ntp true")`;
-  return { reason: 'clock-skew', detail };
+  const difference = minutes > 0 ? `${minutes} min ahead of` : `${-minutes} min behind`;
+  return { problems: [newProblem('clock-skew', { difference, controller })] };
 }

@@ -3,6 +3,7 @@
 
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import type { AnswerTo } from '../../../model/requests.ts';
 import { someOf } from '../../../model/text.ts';
@@ -16,8 +17,6 @@ import { every } from './interval.ts';
 
 /** Resolves with the report fields that describe a problem, if any. Rejects with a ServiceError if the users cannot be checked. */
 type Check = (host: Host, view: ClusterView) => Promise<Partial<ServiceReport>>;
-
-const fix = 'run "clusterctl user add" for each of them';
 
 /** On the controller: the users who have jobs in the queue, and their user names on this machine. */
 export class QueueUsers {
@@ -38,8 +37,7 @@ export class QueueUsers {
     this.users = this.users.filter(({ uid }) => !removed.includes(uid));
     const unknown = this.users.filter(({ name }) => name === '').map(({ uid }) => uid);
     if (unknown.length === 0) return {};
-    const detail = `slurmctld will not start jobs for users that do not exist on this machine (UID ${summaryOf(unknown)})`;
-    return { reason: 'uid-unknown', detail: `${detail}: ${fix}` };
+    return { problems: [newProblem('uid-unknown', { uids: summaryOf(unknown) })] };
   };
 }
 
@@ -67,7 +65,7 @@ export function userWatch(counterparts: Counterparts): Check {
         );
     }
     if (found.length === 0) return {};
-    return { reason: 'uid-differs', detail: `SLURM starts jobs by UID, but ${summaryOf(found)}: ${fix}` };
+    return { problems: [newProblem('uid-differs', { differences: summaryOf(found) })] };
   };
 }
 

@@ -1,6 +1,8 @@
 // Selects the nodes that can be SLURM's controller (voters and learners with slurmctld), in order of preference. Pure.
 import { isEvacuating } from '../../../model/drains.ts';
 import { reportOf } from '../../../model/joins.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { settingsOf, wantsAccounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
@@ -38,15 +40,14 @@ export const slurmUidOf = (node: ViewNode | undefined) => node?.facts.slurmUid;
  * Explains that the account slurm has another UID on `node` than on the controller; undefined if it has the same. The daemons trust only
  * messages from their own SlurmUser, so jobs on such a node would hang. Before there is a controller, the most common UID counts.
  */
-export function uidProblem(view: ClusterView, node: ViewNode): string | undefined {
+export function uidProblem(view: ClusterView, node: ViewNode): Problem | undefined {
   const own = slurmUidOf(node);
   const groups = [...Map.groupBy(view.nodes.filter(slurmUidOf), slurmUidOf).values()];
   const [[common] = []] = groups.toSorted((a, b) => b.length - a.length);
   const model = controllerNode(view) ?? common;
   const wanted = slurmUidOf(model);
   if (own === undefined || wanted === undefined || own === wanted) return undefined;
-  const fix = `run "usermod --uid ${wanted} slurm" and "systemctl restart node-agent"`;
-  return `the user slurm has UID ${own} on this machine, but UID ${wanted} on ${model?.name}: ${fix}`;
+  return newProblem('uid-mismatch', { own, wanted, other: model?.name ?? '' });
 }
 
 /**

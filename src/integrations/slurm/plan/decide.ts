@@ -3,6 +3,7 @@
 import { isEvacuating } from '../../../model/drains.ts';
 import { joinsOf, reportOf } from '../../../model/joins.ts';
 import { failoverSecondsDefault } from '../../../model/limits.ts';
+import { faultOf } from '../../../model/report.ts';
 import { settingsOf, wantsAccounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
@@ -64,7 +65,7 @@ function canReplace(
     (wantsAccounting(settingsOf(settings[service])) && !canAccount(holder) && canAccount(node)) ||
     // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
-    (report?.state === 'failing' && cannotServe(report.reason));
+    (report?.state === 'failing' && cannotServe(faultOf(report)));
   if (!mustMove || node === holder) return false;
   // If the controller never became ready, it has not changed the state, so a copy from the previous controller is still current.
   const hasServed =

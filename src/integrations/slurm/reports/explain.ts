@@ -1,6 +1,7 @@
 // Says in plain words why a job waits or has ended, and what to change. Pure.
 import { groupOf, type JobFacts } from '../../../model/jobs.ts';
-import { reasonOf } from './reasons.ts';
+import { ageText, countText, listed } from '../../../model/text.ts';
+import { reasonOf, refusedState, whyRefused } from './reasons.ts';
 
 export interface Explanation {
   readonly why: string;
@@ -51,6 +52,33 @@ function failure({ exitCode, signal, outputs }: JobFacts): Explanation {
   };
 }
 
+function refusal({ reason, cores, memoryMib, gpus }: JobFacts): Explanation {
+  const asked = [
+    cores > 0 && countText(cores, 'core'),
+    memoryMib > 0 && `${memoryText(memoryMib)} of memory`,
+    gpus > 0 && countText(gpus, 'GPU'),
+  ].filter(each => each !== false);
+  return {
+    why: `SLURM refused the job when it was submitted, because ${whyRefused(reason)}.${asked.length > 0 ? ` It asked for ${listed(asked)}.` : ''}`,
+    fix: 'Submit it again with a smaller request. "sinfo --Node --long" shows what the machines have.',
+  };
+}
+
+/** @param silentMs since the machine last answered @param keptMs how long SLURM waits for it */
+export function stranded(
+  { state }: JobFacts,
+  machine: string,
+  silentMs: number,
+  keptMs: number,
+): Explanation {
+  const leftMinutes = Math.ceil((keptMs - silentMs) / 60_000);
+  const when = leftMinutes > 0 ? `in about ${countText(leftMinutes, 'minute')}` : 'in the next minutes';
+  return {
+    why: `SLURM still lists the job as ${state.toLowerCase()}, but its machine ${machine} has been off or unreachable for ${ageText(silentMs)}. Unless it returns, SLURM requeues the job ${when}, or ends it if it is from srun or has --no-requeue.`,
+    fix: 'If you do not want to wait, cancel the job and submit it again.',
+  };
+}
+
 function outOfMemory({ memoryMib, usedMemoryMib, nodes, state }: JobFacts): Explanation {
   const each = (mib: number) => Math.ceil(mib / Math.max(1, nodes.length));
   const wanted = Math.max(2 * each(memoryMib), Math.ceil(1.25 * each(usedMemoryMib)));
@@ -72,6 +100,8 @@ function ending(job: JobFacts): Explanation {
       return { why: 'The job has finished without an error.', fix: '' };
     case 'FAILED':
       return failure(job);
+    case refusedState:
+      return refusal(job);
     case 'TIMEOUT':
       return timeLimitMs === 0
         ? {

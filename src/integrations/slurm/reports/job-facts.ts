@@ -13,6 +13,7 @@ import { cancelMark, nameFrom, tasksIn } from '../controller/workload.ts';
 import { failureOf } from '../errors.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
+import { isRefused, refusedState } from './reasons.ts';
 
 /** The name of each field in squeue(1) and in sacct(1). */
 const fields = {
@@ -21,7 +22,7 @@ const fields = {
   uid: ['UserId', 'UID'],
   user: ['UserName', 'User'],
   state: ['State', 'State'],
-  reason: ['Reason', ''],
+  reason: ['Reason', 'Reason'],
   exitCode: ['exit_code', 'ExitCode'],
   partition: ['Partition', 'Partition'],
   nodes: ['NodeList', 'NodeList'],
@@ -170,7 +171,9 @@ export function factsFrom(
   const isCurrent = last !== undefined && (queued === undefined || queued.submitted === last.submitted);
   const job = { ...(isCurrent && last), ...queued };
   const steps = [...(isCurrent ? recorded.slice(recorded.indexOf(last) + 1) : []), ...running];
-  const [state = ''] = (job.state ?? '').split(' ');
+  const [given = ''] = (job.state ?? '').split(' ');
+  const seconds = Number(job.ended) - Number(job.submitted);
+  const state = isRefused({ state: given, hasNodes: hosts.length > 0, seconds }) ? refusedState : given;
   const resources = job.resources ?? job.requested;
   const [exitCode = 0, signal = 0] = (job.exitCode ?? '').split(':').map(Number);
   const msOf = (seconds = '') => (Number(seconds) || 0) * 1000;

@@ -10,7 +10,7 @@ import { messageOf } from '../../../model/service-error.ts';
 import { linesOf } from '../accounting/history.ts';
 import { jobRecords } from '../commands.ts';
 import { nameFrom, tasksIn } from '../controller/workload.ts';
-import { reasonOf } from './reasons.ts';
+import { isRefused, reasonOf, refusedState, whyRefused } from './reasons.ts';
 
 const finishedMax = 10_000;
 const rowsMax = 100;
@@ -32,7 +32,11 @@ const msFrom = (seconds = '') => (Number(seconds) || 0) * 1000;
 function partFrom(fields: readonly string[], count: number): Part {
   const [id = '', user = '', words = '', reason = '', partition = '', nodes = '', cores, ...rest] = fields;
   const [submitted, started, ended, ...name] = rest;
-  const [state = ''] = words.split(' ');
+  const [given = ''] = words.split(' ');
+  const hasNodes = nodes !== '' && !nodes.startsWith('None');
+  const state = isRefused({ state: given, hasNodes, seconds: Number(ended) - Number(submitted) })
+    ? refusedState
+    : given;
   const group = groupOf(state);
   return {
     id,
@@ -41,13 +45,18 @@ function partFrom(fields: readonly string[], count: number): Part {
     state,
     reason,
     partition,
-    nodes: nodes.startsWith('None') ? '' : nodes,
+    nodes: hasNodes ? nodes : '',
     cores: Number(cores) || 0,
     submittedAtMs: msFrom(submitted),
     startedAtMs: group === 'waiting' ? 0 : msFrom(started),
     endedAtMs: group === 'waiting' || group === 'running' ? 0 : msFrom(ended),
     count: count - 1 + tasksIn(id),
   };
+}
+
+function noteOn(state: string, reason: string): string {
+  if (state === refusedState) return whyRefused(reason);
+  return state === 'PENDING' ? reasonOf(reason).why : '';
 }
 
 const arrayOf = (id: string) => id.replace(/_.*/, '');
@@ -99,7 +108,7 @@ export function rowsFrom(queue: readonly Part[], recorded: readonly Part[]): Job
         id,
         tasks,
         endedAtMs,
-        note: first.state === 'PENDING' ? reasonOf(reason).why : '',
+        note: noteOn(first.state, reason),
         cores: row.cores * (first.state === 'RUNNING' ? count : 1),
       };
     });

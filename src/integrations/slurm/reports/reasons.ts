@@ -44,3 +44,18 @@ export function reasonOf(code: string): { readonly why: string; readonly fix: st
     reasons.find(([pattern]) => pattern.test(code)) ?? [];
   return { why, fix };
 }
+
+/** Not a state of SLURM, which keeps a job that it has refused as FAILED, with the signal 1. */
+export const refusedState = 'REFUSED';
+
+/** Whether SLURM has refused the job. Every job that has failed in another way had a machine, or has waited for one. */
+export const isRefused = (job: {
+  readonly state: string;
+  readonly hasNodes: boolean;
+  /** From its submission to its end. */
+  readonly seconds: number;
+}): boolean => job.state === 'FAILED' && !job.hasNodes && job.seconds <= 1;
+
+/** Continues "SLURM refused the job, because". The accounting does not keep the reason. */
+export const whyRefused = (code: string): string =>
+  /^(None)?$/.test(code) ? 'no machine has what it asks for, or a limit forbids it' : reasonOf(code).why;

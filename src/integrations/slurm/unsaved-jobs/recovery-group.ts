@@ -1,8 +1,10 @@
 // The part of job recovery that runs on every member: hands in the jobs of a former controller.
 
-import { oneLine, serviceErrorFrom } from '../../../model/service-error.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
+import { messageOf } from '../../../model/service-error.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import { readyReport } from '../../../reconcile/reconciler.ts';
 import { service } from '../names.ts';
 import { controllerNode, isControllerReady } from '../plan/candidates.ts';
 import { acceptJob, handInJobs, takeoverAfter } from './former-state.ts';
@@ -41,9 +43,8 @@ export function recoveryGroup({
           );
         return [];
       } catch (error) {
-        const { reason, message } = serviceErrorFrom(error);
-        const detail = oneLine(`cannot recover the jobs of the last failover: ${message}`);
-        return [{ service, role: 'recovery', token: 0, state: 'failing', step: '', reason, detail }];
+        const problem = newProblem('recovery-failed', { cause: messageOf(error) });
+        return [{ ...readyReport(service, 'recovery'), state: 'failing', problems: [problem] }];
       }
     },
   };

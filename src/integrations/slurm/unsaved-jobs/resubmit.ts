@@ -5,7 +5,7 @@ import { textOf } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import { runAsUser } from '../../../host/systemd.ts';
-import { oneLine } from '../../../model/service-error.ts';
+import { oneLine } from '../../../model/one-line.ts';
 import { jobRecords, squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
 import { jobNameLengthMax, offerAttemptsMax, offerTimeoutMs } from '../limits.ts';

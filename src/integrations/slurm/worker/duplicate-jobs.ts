@@ -2,6 +2,7 @@
 // does not know that the job is already running. When slurmd refuses to run the job twice, slurmctld drains the node and holds the job.
 import type { Host } from '../../../host/host.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { scontrol, squeue } from '../commands.ts';
 import { registrationPollMs, stepsEndTimeoutMs } from '../limits.ts';
@@ -15,10 +16,8 @@ export async function restartDuplicateJobs(host: Host, name: string): Promise<vo
   // have no effect and the job would stay on hold.
   const times = { timeoutMs: stepsEndTimeoutMs, pollMs: registrationPollMs };
   const completing = () => squeue(host, '--states', 'completing', '--nodelist', name, '--format', '%A');
-  if (!(await waitUntil(host, times, async () => (await completing()).trim() === ''))) {
-    const detail = `jobs on ${name} have not ended yet: run "squeue -w ${name}"`;
-    throw new ServiceError('jobs-completing', detail, { hasWaited: true });
-  }
+  if (!(await waitUntil(host, times, async () => (await completing()).trim() === '')))
+    throw new ServiceError(newProblem('jobs-completing', { member: name }), { hasWaited: true });
   const waiting = await squeue(host, '--states', 'pending', '--format', '%A %r');
   const held = [...waiting.matchAll(/^ *(\d+) launch failed requeued held/gm)];
   await scontrol(host, ['update', `nodename=${name}`, 'state=resume']);

@@ -5,8 +5,9 @@ import { Backoff } from '../../../host/backoff.ts';
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { passesChecks } from '../../../model/checks.ts';
+import { oneLine } from '../../../model/one-line.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { oneLine } from '../../../model/service-error.ts';
 import { isRecent } from '../../../model/time.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } from '../commands.ts';
@@ -63,12 +64,13 @@ export class ForeignDrain {
       this.#isReported = false;
       return {};
     }
-    const end = isAutomatic
-      ? 'the agent resumes it when its checks pass'
-      : `to use it again, run "clusterctl member resume ${node.name}"`;
+    const why = node.reason;
     return {
-      reason: 'drained-in-slurm',
-      detail: oneLine(`the node is drained in SLURM (${node.reason}): ${end}`),
+      problems: [
+        isAutomatic
+          ? newProblem('resumes-in-slurm', { why })
+          : newProblem('drained-in-slurm', { why, member: node.name }),
+      ],
       status: { foreignDrain: oneLine(node.reason) },
     };
   }

@@ -5,6 +5,7 @@ import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { scratchOf } from '../../../host/scratch.ts';
 import type { Share } from '../../../model/division.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { jobScratchShare } from '../../../model/scratch.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { ruleFor } from '../../../model/shares.ts';
@@ -103,8 +104,7 @@ async function operatorsLines(
       .split(/[=,]/) ?? gresTypes;
   const unknown = lines.find(({ name }) => !known.includes(name));
   if (unknown) {
-    const fix = `add GresTypes=${gresTypes},${unknown.name} to "extra" with "clusterctl config edit"`;
-    throw new ServiceError('bad-gres', `${files.gresConf} lists an unknown resource: ${fix}`, {
+    throw new ServiceError(newProblem('bad-gres', { types: `${gresTypes},${unknown.name}` }), {
       isPermanent: true,
     });
   }

@@ -2,6 +2,7 @@
 
 import type { Host } from '../../../host/host.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { action, type Step, waiting } from '../../../reconcile/step.ts';
@@ -53,8 +54,8 @@ export async function missingRegistrationStep(
       await scontrol(host, ['delete', `nodename=${name}`]);
       await stopDaemon(host, slurmd);
     });
-    const hint = `check ${files.gresConf} and "scontrol show node ${name}"`;
-    return { ...again, limit: { goal: JSON.stringify(offer), burst: 2, hint } };
+    const place = `${files.gresConf} and "scontrol show node ${name}"`;
+    return { ...again, limit: { goal: JSON.stringify(offer), burst: 2, place } };
   }
   const features = offer.features.join(',');
   if (node.features.toSorted().join(',') !== features)
@@ -91,21 +92,18 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     const state = stateOf(node);
     if (usable.test(state) || state === 'drain' || isOurDrain(node)) return true;
     if (state === 'invalid_reg')
-      throw new ServiceError(
-        'node-not-usable',
-        `the controller rejects the resources of ${name} (${node.reason}): it registers again when it is idle`,
-        { hasWaited: true },
-      );
-    const fix = `check the reason with "scontrol show node ${name}", then run "scontrol update nodename=${name} state=resume"`;
-    const detail = `the controller reports ${name} as ${state}: ${fix}`;
-    throw new ServiceError('node-not-usable', detail, { isPermanent: needsOperator.test(state) });
+      throw new ServiceError(newProblem('resources-rejected', { member: name, why: node.reason }), {
+        hasWaited: true,
+      });
+    throw new ServiceError(newProblem('node-not-usable', { member: name, state }), {
+      isPermanent: needsOperator.test(state),
+    });
   });
   if (isRegistered) return;
   // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Job steps
   // survive the restart, because they are separate processes.
   await stopDaemon(host, slurmd);
-  const detail = `the controller does not list ${name} although slurmd is running: the agent is restarting slurmd`;
-  throw new ServiceError('not-registered', detail, { hasWaited: true });
+  throw new ServiceError(newProblem('not-registered', { member: name }), { hasWaited: true });
 }
 
 /** Returns slurmctld's record for this node, or undefined if there is none. @throws ServiceError when slurmctld does not respond */

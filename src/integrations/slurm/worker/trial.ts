@@ -3,9 +3,11 @@ import { Backoff } from '../../../host/backoff.ts';
 import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { isHere } from '../../../model/drains.ts';
+import type { Problem } from '../../../model/problems/catalogue.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
+import { withProblems } from '../../../model/report.ts';
 import type { RequestOf } from '../../../model/requests.ts';
-import { oneLine } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import type { SlurmNode } from '../commands.ts';
@@ -50,7 +52,7 @@ export class Trial {
   readonly #counterparts: Counterparts;
   readonly #attempts = new Backoff(2000, 60_000);
   #failures = 0;
-  #problem = '';
+  #problem: Problem | undefined;
 
   constructor(file: string, counterparts: Counterparts) {
     this.#file = file;
@@ -85,14 +87,13 @@ export class Trial {
         return ready;
       }
       this.#failures += 1;
-      this.#problem = `a job from ${starter?.name ?? self.name} does not run here (${problem ?? 'no answer'})`;
+      this.#problem = newProblem('job-failed', {
+        starter: starter?.name ?? self.name,
+        why: problem ?? 'no answer',
+      });
     }
     if (this.#failures <= quietFailures)
       return { ...ready, state: 'starting', step: 'registered', detail: 'running a first job' };
-    return {
-      ...ready,
-      reason: 'job-failed',
-      detail: oneLine(`${this.#problem}: run "node-agent doctor" on both`),
-    };
+    return withProblems(ready, this.#problem);
   }
 }

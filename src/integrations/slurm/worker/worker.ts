@@ -6,6 +6,7 @@ import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import { storageInUse } from '../../../model/home.ts';
 import { lacksPackages } from '../../../model/packages.ts';
+import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { isMeasuring } from '../../../model/sites.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
@@ -60,11 +61,7 @@ export async function missingWorkerStep(
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
   const mismatch = own ? uidProblem(view, own) : undefined;
   if (mismatch !== undefined)
-    return failure(
-      'slurmd',
-      'the UIDs differ',
-      new ServiceError('uid-mismatch', mismatch, { isPermanent: true }),
-    );
+    return failure('slurmd', 'the UIDs differ', new ServiceError(mismatch, { isPermanent: true }));
   await keepOriginals(host, key);
   // Keep the old munge key until the controller has switched to the new one. If this node switched first, it could not decode messages from
   // slurmctld, and SLURM would delay its jobs for three minutes.
@@ -119,9 +116,13 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
   const release = releaseOf(here);
   const wanted = releaseOf(there);
   if (release !== undefined && wanted !== undefined && !accepts(wanted, release)) {
-    const what = `slurmd ${here} is incompatible with slurmctld ${there} on ${controller.name}`;
-    const fix = `install SLURM ${wanted} on this machine, then run "systemctl restart node-agent"`;
-    const mismatch = new ServiceError('version-mismatch', `${what}: ${fix}`, { isPermanent: true });
+    const versions = {
+      own: here ?? release,
+      other: there ?? wanted,
+      controller: controller.name,
+      release: wanted,
+    };
+    const mismatch = new ServiceError(newProblem('version-mismatch', versions), { isPermanent: true });
     return failure('slurmd', 'the SLURM versions are incompatible', mismatch);
   }
   // Without the home folders, jobs would fail.

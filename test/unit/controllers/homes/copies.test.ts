@@ -8,7 +8,7 @@ import { differingFiles } from '../../../../src/integrations/drbd/differences.ts
 import { Device, stateIn } from '../../../../src/integrations/drbd/drbd.ts';
 import { machineObstacle } from '../../../../src/integrations/drbd/requirements.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
-import { clusterView, storageOn, viewNode } from '../../model/views.ts';
+import { clusterView, said, storageOn, viewNode } from '../../model/views.ts';
 
 /** @param line a device in /proc/drbd */
 const stepFor = (line: string, change: Partial<CopyFacts> = {}) =>
@@ -69,18 +69,18 @@ test('a machine says what keeps it from having a copy', async () => {
   host.put('/etc/exports', '# /srv/homes hostname1(rw)\n\n');
   await host.ensureFolder('/run', { mode: 0o755 });
   host.programs.set('systemd-run', () => ({ exitCode: 1 }));
-  assert.match((await machineObstacle(host)) ?? '', /^cannot load the kernel modules drbd:/);
+  assert.match(said(await machineObstacle(host)), /^cannot load the kernel modules drbd:/);
   host.put('/proc/drbd', 'version: 9.2.12 (api:2/proto:118-122)\n');
   assert.match(
-    (await machineObstacle(host)) ?? '',
+    said(await machineObstacle(host)),
     /^has DRBD 9.2.12, but the shared folders need 8.4: boot an older kernel/,
   );
   host.put('/proc/drbd', 'version: 8.4.11 (api:1/proto:86-101)\n');
   assert.equal(await machineObstacle(host), undefined);
   host.put('/etc/drbd.d/mail.res', '');
-  assert.equal(await machineObstacle(host), 'has a DRBD of its own');
+  assert.equal(said(await machineObstacle(host)), 'has a DRBD of its own');
   host.put('/etc/exports.d/zfs.exports', '/tank *(rw)\n');
-  assert.equal(await machineObstacle(host), 'has an NFS server of its own');
+  assert.match(said(await machineObstacle(host)), /^has an NFS server of its own/);
 });
 
 test('a member deletes a copy that was given up, but not one from an earlier membership or cluster', async () => {

@@ -16,6 +16,7 @@ import { systemFrom } from '../../../../src/model/releases.ts';
 import type { ClusterView } from '../../../../src/model/view.ts';
 import { cards, failures, machineWith, type RecordedCard } from '../../../harness/gpu/recorded.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
+import { said } from '../../model/views.ts';
 
 function hostWith(...all: readonly RecordedCard[]): MemoryHost {
   const host = new MemoryHost();
@@ -141,7 +142,7 @@ test('a hanging nvidia-smi counts from the second time, and is not started again
   await check(host);
   host.programs.set('nvidia-smi', () => ({ exitCode: -1 }));
   assert.equal(await check(host), undefined);
-  assert.match((await check(host)) ?? '', /nvidia-smi hangs/);
+  assert.match(said(await check(host)), /nvidia-smi hangs/);
   host.programs.set('pgrep', () => ({}));
   host.programs.set('nvidia-smi', () => assert.fail());
   assert.equal((await offerOn(host))[0], 'withheld nvidia0');
@@ -152,10 +153,10 @@ test("only a serious Xid error takes a card out, and drains a member with an ope
   const stdout =
     'NVRM: Xid (PCI:0000:01:00): 31, pid=7, name=): 79,\nNVRM: Xid (PCI:0000:02:00): 48, pid=0\n';
   host.programs.set('journalctl', args => (args.includes('--since=@1') ? { stdout } : {}));
-  assert.match((await check(host)) ?? '', /^GPU 0000:02:00.0: Xid 48 [^;]*$/);
+  assert.match(said(await check(host)), /^GPU 0000:02:00.0: Xid 48 [^;]*$/);
   assert.equal(await gresCheck.run(host, view), undefined);
   host.put('/etc/slurm/gres.conf', 'Name=gpu File=/dev/nvidia[0-1]\n');
-  assert.match((await gresCheck.run(host, view)) ?? '', /offers the broken GPU \/dev\/nvidia1/);
+  assert.match(said(await gresCheck.run(host, view)), /offers the broken GPU \/dev\/nvidia1/);
   await acceptGpus(host, view, '/data');
   assert.equal(await check(host), undefined);
 });
@@ -164,7 +165,7 @@ test('a card that is gone after a reboot is reported until an operator accepts t
   const [before, after] = [hostWith(cards.t4, cards.t4), hostWith(cards.t4)];
   await check(before);
   after.put('/data/gpu-count', before.text('/data/gpu-count'));
-  assert.match((await check(after)) ?? '', /has 1 GPU instead of 2/);
+  assert.match(said(await check(after)), /has 1 GPU instead of 2/);
   await acceptGpus(after, view, '/data');
   assert.equal(await check(after), undefined);
 });
@@ -172,11 +173,11 @@ test('a card that is gone after a reboot is reported until an operator accepts t
 test('a driver that is not loaded asks for a reboot, or for the key under Secure Boot', async () => {
   const host = hostWith(cards.t4);
   host.programs.set('nvidia-smi', () => failures.notLoaded);
-  assert.match((await check(host)) ?? '', /not loaded: reboot/);
+  assert.match(said(await check(host)), /not loaded: reboot/);
   host.put('/sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c', '\x06\0\0\0\x01');
-  assert.match((await check(host)) ?? '', /mokutil --import .var.lib.dkms/);
+  assert.match(said(await check(host)), /mokutil --import .var.lib.dkms/);
   host.put('/var/lib/shim-signed/mok/MOK.der', '');
-  assert.match((await check(host)) ?? '', /mokutil --import .var.lib.shim-signed/);
+  assert.match(said(await check(host)), /mokutil --import .var.lib.shim-signed/);
 });
 
 function putProcess(

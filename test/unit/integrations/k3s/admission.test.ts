@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { request } from '../../reconcile/requests.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
@@ -21,7 +22,7 @@ test('a reinstalled agent is admitted once its previous node is certainly gone',
   const fresh = await bench.reimage(bench.node('doris'));
   await bench.rounds(10);
   assert.equal(bench.report(fresh, 'agent')?.state, 'starting', 'waiting is not a failure');
-  assert.match(bench.report(fresh, 'agent')?.detail ?? '', /previous node doris/);
+  assert.match(reportText(bench.report(fresh, 'agent')), /previous node doris/);
   assert.equal(fresh.machine.life, undefined);
   const { index } = bench.log;
   const begun: string[] = [];
@@ -49,7 +50,7 @@ test('a member waits until Kubernetes has deleted its previous node', async () =
   await bench.until(() => deleted.includes('doris'), 'the coordinator to delete its previous node');
   await bench.rounds(5);
   assert.equal(fresh.machine.life, undefined, 'its kubelet would register with a node that is being deleted');
-  assert.match(bench.report(fresh, 'agent')?.detail ?? '', /previous node doris is still being deleted/);
+  assert.match(reportText(bench.report(fresh, 'agent')), /previous node doris is still being deleted/);
   k3s.deleteNode = finish;
   await bench.settle();
   assert.deepEqual(bench.readyNodes(), ['atlas', 'borea', 'ceres', 'doris']);
@@ -66,7 +67,7 @@ test('a removed node that is still running keeps its name until it is switched o
   await bench.rounds(100);
   assert.equal(former.machine.life, life, 'its k3s keeps running');
   assert.equal(bench.k3s.kube.nodes.get('doris')?.labels['clusteros.io/member'], former.id);
-  assert.match(bench.report(fresh, 'agent')?.detail ?? '', /is still running in Kubernetes: switch it off/);
+  assert.match(reportText(bench.report(fresh, 'agent')), /is still running in Kubernetes: switch it off/);
   bench.k3s.powerOff(former.machine);
   await bench.settle();
   assert.equal(bench.k3s.kube.nodes.get('doris')?.labels['clusteros.io/member'], fresh.id);
@@ -105,8 +106,8 @@ test('a node that was added manually or belongs to another member keeps its name
   kube.addNode('doris');
   const doris = await bench.add('doris');
   await bench.rounds(100);
-  assert.equal(bench.report(doris, 'agent')?.reason, 'name-in-use');
-  assert.match(bench.report(doris, 'agent')?.detail ?? '', /manually.*kubectl delete node doris/);
+  assert.equal(faultOf(bench.report(doris, 'agent')) ?? '', 'name-in-use');
+  assert.match(reportText(bench.report(doris, 'agent')), /manually.*kubectl delete node doris/);
   assert.ok(kube.nodes.has('doris'), 'the coordinator does not delete it');
   kube.change('doris', { labels: { 'clusteros.io/member': bench.node('borea').id } });
   assert.match(JSON.stringify(await asked(bench, doris, 'agent')), /refused.*belongs to another member/);

@@ -7,8 +7,10 @@ import { decideK3s, removalRefusal } from '../../../../src/integrations/k3s/lead
 import { hasNeverJoined, mayLose } from '../../../../src/integrations/k3s/leader/failed-joins.ts';
 
 import { holdersOf } from '../../../../src/integrations/k3s/view.ts';
-import type { RoleStatus, ServiceReport } from '../../../../src/model/report.ts';
+import { newProblem } from '../../../../src/model/problems/catalogue.ts';
+import type { ServiceReport } from '../../../../src/model/report.ts';
 import type { Assignment } from '../../../../src/model/state/cluster-state.ts';
+import type { StatusOfKind } from '../../../../src/model/statuses.ts';
 import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
 import { operatorDrain } from '../../model/views.ts';
 import { stepDecisions } from '../../operations/instant-runner.ts';
@@ -19,7 +21,7 @@ const ids: readonly string[] = ['a', 'b', 'c', 'd', 'e'];
 const [pair, trio] = [ids.slice(0, 2), ids.slice(0, 3)];
 const service = 'k3s';
 
-type Said = Partial<Pick<ServiceReport, 'state' | 'step' | 'reason' | 'detail' | 'token'>>;
+type Said = Partial<Pick<ServiceReport, 'state' | 'step' | 'problems' | 'detail' | 'token'>>;
 const ready: Said = { state: 'ready' };
 const starting: Said = { state: 'starting', step: 'start' };
 const drain = operatorDrain('fans', 0);
@@ -45,7 +47,7 @@ const leavingIn = (log: LogState) =>
   leavesIn(log)
     .filter(({ outcome }) => outcome === 'running')
     .map(({ node }) => node);
-type Leave = NonNullable<RoleStatus['leaves']>[number];
+type Leave = NonNullable<StatusOfKind<'k3s'>['leaves']>[number];
 /** What the coordinator reports: the progress of a node that leaves, or the token of a lost server. */
 type Observation = Leave | number;
 const drained = (token: number): Leave => ({ token, isDrained: true, isGone: false, waitsFor: '' });
@@ -63,7 +65,7 @@ function viewOf(
     settings = {},
   }: Scene,
 ) {
-  const blank = { service, state: 'starting' as const, step: '', reason: '', detail: '' };
+  const blank = { service, state: 'starting' as const, step: '', detail: '' };
   const nodes = names.map(id => {
     const own = log.assignments.filter(({ node }) => node === id);
     const left = leavesIn(log).filter(({ node }) => node === id);
@@ -288,7 +290,13 @@ test('a k3s that crashes again and again adds only a few entries to the log', ()
   for (let pass = 0; pass < 200; pass++) {
     log = decided(log, { names: trio, said: () => ({ ...starting, detail: 'start k3s as a server' }) });
     const detail = `k3s has exited: process ${pass} died`;
-    const said = () => ({ state: 'failing', step: 'start', reason: 'unexpected', detail }) as const;
+    const said = () =>
+      ({
+        state: 'failing',
+        step: 'start',
+        problems: [newProblem('unexpected', { cause: detail })],
+        detail: '',
+      }) as const;
     log = decided(log, { names: trio, said });
   }
   assert.ok(log.index - before <= 12, `${log.index - before} entries after 200 passes`);
@@ -305,7 +313,11 @@ function decidedWith(fitness: Readonly<Record<string, Fitness>>, settings: Scene
     const change = Object.fromEntries(dead.map(id => [id, { state: 'dead' as const }]));
     const said = (id: string, now: LogState): Said =>
       fitness[id] === 'unfit' && having(now, 'server').includes(id)
-        ? { state: 'failing', step: 'start', reason: 'settings-differ' }
+        ? {
+            state: 'failing',
+            step: 'start',
+            problems: [newProblem('settings-differ', { what: 'k3s has exited', line: 'mismatch' })],
+          }
         : fitness[id] === 'dies'
           ? starting
           : ready;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
 import { holdUpOf, overdue } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
-import { reportShape } from '../../../../src/model/report.ts';
+import { faultOf, reportShape, reportText } from '../../../../src/model/report.ts';
 import { fenceIn } from '../../../../src/reconcile/fencing.ts';
 import { clocksAt, operatorDrain } from '../../model/views.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
@@ -41,7 +41,7 @@ test('a drain moves pods as far as PodDisruptionBudgets allow and reports the ot
   assert.deepEqual(cordon(), [true, 'new fans']);
   assert.deepEqual(podsLeft(), ['lone', 'web', 'daemon', 'over']);
   assert.equal(bench.report(node, 'agent')?.state, 'draining');
-  assert.match(bench.report(node, 'agent')?.detail ?? '', /still on the node: default\/lone, default\/web$/);
+  assert.match(reportText(bench.report(node, 'agent')), /still on the node: default\/lone, default\/web$/);
   kube.change('doris', { unschedulable: false });
   await bench.rounds(5);
   assert.deepEqual(cordon(), [true, 'new fans'], 'somebody had uncordoned the node');
@@ -77,7 +77,7 @@ test('the operation names the pods that block a drain, the reasons, and the comm
     name: 'drain',
     state: 'running',
     detail:
-      'run "clusterctl member drain doris --deadline 10m --requeue" (also ends SLURM jobs) or "k3s kubectl delete pod -n NAMESPACE NAME" to delete the remaining pods: ' +
+      'pods stay: run "clusterctl member drain doris --deadline 10m --requeue" (ends jobs too) or "k3s kubectl delete pod -n NAMESPACE NAME" to delete the remaining pods: ' +
       'default/lone (not managed by a controller), default/web (PodDisruptionBudget)',
   });
   const { index } = bench.log;
@@ -130,7 +130,7 @@ test('a server that leaves its role stays in etcd while another server is down, 
   const why = /^cannot remove ceres-\w+ because etcd would lose quorum: start the other servers$/;
   assert.equal(stepOf(bench, ceres)?.name, 'forget');
   assert.match(stepOf(bench, ceres)?.detail ?? '', why);
-  assert.match(bench.report(bench.coordinator(), 'coordinator')?.detail ?? '', why);
+  assert.match(reportText(bench.report(bench.coordinator(), 'coordinator')), why);
   bench.returnAll();
   await bench.settle();
   assert.ok(!kube.nodes.has('ceres') && !etcd.of('ceres'));
@@ -148,7 +148,7 @@ test('the operation shows when k3s does not stop', async () => {
     state: 'running',
     detail,
   });
-  assert.equal(borea.reports[0]?.reason, 'k3s-does-not-stop');
+  assert.equal(faultOf(borea.reports[0]) ?? '', 'k3s-does-not-stop');
   borea.machine.habits.hangs = false;
   await bench.settle();
   assert.equal(borea.machine.life, undefined);

@@ -9,6 +9,7 @@ import {
   orphansIn,
 } from '../../../../src/integrations/k3s/coordinator/etcd-members.ts';
 import { leaseLateMs, lostWaitMs } from '../../../../src/integrations/k3s/limits.ts';
+import { reportText } from '../../../../src/model/report.ts';
 import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
 import { request } from '../../reconcile/requests.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
@@ -23,7 +24,7 @@ function diesWithoutNode(bench: K3sBench, name: string): Node {
 }
 
 const idOf = (bench: K3sBench, name: string) => bench.k3s.etcd.of(name)?.id ?? '';
-const coordinatorSays = (bench: K3sBench) => bench.report(bench.coordinator(), 'coordinator')?.detail ?? '';
+const coordinatorSays = (bench: K3sBench) => reportText(bench.report(bench.coordinator(), 'coordinator'));
 
 test('a removed server without a node is removed from etcd after five minutes, and another server replaces it', async () => {
   const bench = await readyBench(4);
@@ -113,7 +114,7 @@ function viewOf(
   return viewWith({
     nodes: ids.map(id => {
       const step = id === waiting ? 'admission' : 'start';
-      const report = { ...role, state: 'starting' as const, step, reason: '', detail: '' };
+      const report = { ...role, state: 'starting' as const, step, detail: '' };
       return memberWith({ id, name: id, state: states[id] ?? 'alive', reports: [report] });
     }),
     assignments: ids.filter(id => id !== agent).map(node => ({ ...role, node })),

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lostWaitMs } from '../../../../src/integrations/k3s/limits.ts';
 import { folders } from '../../../../src/integrations/k3s/names.ts';
+import { faultOf } from '../../../../src/model/report.ts';
 import { K3sBench } from './bench.ts';
 
 /**
@@ -54,7 +55,7 @@ test('a failed server keeps its role until another machine joins and replaces it
   );
   await staysSo(bench);
   assert.deepEqual(bench.having('server'), ['atlas', 'borea']);
-  assert.equal(bench.report(bench.node('borea'), 'server')?.reason, 'settings-differ');
+  assert.equal(faultOf(bench.report(bench.node('borea'), 'server')) ?? '', 'settings-differ');
   assert.equal(bench.k3s.etcd.voters.length, 1, 'there is one voter, not two');
   await bench.add('doris');
   await bench.settle();

@@ -24,7 +24,7 @@ const temporary: Readonly<Record<string, readonly string[]>> = {
     'Waiting for other members to finish joining etcd cluster: etcdserver: too many learner members in cluster',
     'etcdserver: unhealthy cluster',
   ],
-  'quorum-lost': ['etcdserver: no leader'],
+  'etcd-quorum-lost': ['etcdserver: no leader'],
   'interface-missing': ['unable to find interface tailscale0'],
   'clock-wrong': [
     "server time isn't set properly: 1970-01-01 00:00:10",
@@ -32,7 +32,7 @@ const temporary: Readonly<Record<string, readonly string[]>> = {
   ],
   'no-default-route': ['no default routes found in "/proc/net/route" or "/proc/net/ipv6_route"'],
   'node-object-gone': ['node "atlas" not found'],
-  'port-in-use': ['listen tcp :6443: bind: address already in use'],
+  'k3s-port-in-use': ['listen tcp :6443: bind: address already in use'],
 };
 /** Reason code → log messages of failures that remain until something changes. */
 const permanent: Readonly<Record<string, readonly string[]>> = {
@@ -105,7 +105,7 @@ test('an unknown message counts as a temporary failure, and is reported unchange
     'k3s agent has ended',
     'level=info msg="one"\nlevel=fatal msg="something new happened"\nlevel=info msg="bye"',
   );
-  assert.equal(error.reason, 'unexpected');
+  assert.equal(error.reason, 'k3s-failed');
   assert.equal(error.message, 'k3s agent has ended: something new happened');
   assert.match(errorFrom('k3s agent has ended', '').message, /k3s did not log a reason/);
 });
@@ -119,7 +119,7 @@ test('a failure that k3s logged long before its exit does not count as the cause
   const before = 'level=info msg="https://X:6443/v1-k3s/config: 401 Unauthorized"';
   const between = Array.from({ length: 30 }, (_, i) => `level=info msg="line ${i}"`);
   const words = [before, ...between, 'level=fatal msg="something new"'].join('\n');
-  assert.equal(errorFrom('k3s server has ended', words).reason, 'unexpected');
+  assert.equal(errorFrom('k3s server has ended', words).reason, 'k3s-failed');
   assert.equal(
     failureIn([before, ...between].join('\n'))?.failure.code,
     'token-refused',
@@ -145,7 +145,7 @@ test('a report contains no token, and the same failure always has the same text'
 test('a failure that no restart can fix ends a join', () => {
   for (const code of ['k3s-missing', 'foreign-k3s', 'version-skew', 'name-in-use', 'stale-token'])
     assert.ok(isPermanent(code), code);
-  for (const code of ['unexpected', 'api-unreachable', 'k3s-does-not-stop'])
+  for (const code of ['k3s-failed', 'api-unreachable', 'k3s-does-not-stop'])
     assert.ok(!isPermanent(code), code);
 });
 
@@ -165,8 +165,8 @@ const codes: Readonly<Partial<Record<keyof typeof recorded, string>>> = {
   nodePasswordRejected: 'node-password-rejected',
   agentForgotten: 'token-refused',
   nodeDeleted: 'node-object-gone',
-  quorumMissing: 'quorum-lost',
-  quorumMissingAtEtcd: 'quorum-lost',
+  quorumMissing: 'etcd-quorum-lost',
+  quorumMissingAtEtcd: 'etcd-quorum-lost',
 };
 
 for (const [name, code] of Object.entries(codes) as [keyof typeof recorded, string][])

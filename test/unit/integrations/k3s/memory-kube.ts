@@ -6,6 +6,7 @@ import type {
   NodeChange,
 } from '../../../../src/integrations/k3s/api/kube-client.ts';
 import { objectClient } from '../../../../src/integrations/k3s/api/objects.ts';
+import { newProblem } from '../../../../src/model/problems/catalogue.ts';
 import { ServiceError } from '../../../../src/model/service-error.ts';
 import { etcdErrors } from './memory-etcd.ts';
 import type { MemoryK3s, MemoryMachine } from './memory-k3s.ts';
@@ -119,9 +120,9 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
   const api = (): MemoryKube => {
     world.advance();
     if (world.isUp(machine)) return kube;
-    throw new ServiceError('api-unreachable', 'connect ECONNREFUSED 127.0.0.1:6443', { hasWaited: true });
+    throw apiError('api-unreachable', 'connect ECONNREFUSED 127.0.0.1:6443');
   };
-  const refused = (why: string) => new ServiceError('api-refused', why, { hasWaited: true });
+  const refused = (why: string) => apiError('api-refused', why);
   const seen = (node: NodeObject): KubeNode => {
     const nowMs = world.nowMs();
     const ready = kube.isReady(node, nowMs);
@@ -185,8 +186,11 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
       kube.changes.push(`remove member ${id}`);
       const why = world.removeMember(id);
       if (why === etcdErrors.notEnoughStarted) throw refused(why);
-      if (why !== '' && why !== etcdErrors.notFound)
-        throw new ServiceError('api-unreachable', why, { hasWaited: true });
+      if (why !== '' && why !== etcdErrors.notFound) throw apiError('api-unreachable', why);
     },
   };
+}
+
+function apiError(code: 'api-refused' | 'api-unreachable', cause: string): ServiceError {
+  return new ServiceError(newProblem(code, { what: 'the request', cause }), { hasWaited: true });
 }

@@ -10,6 +10,7 @@ import { certificateProblem } from '../../../../src/integrations/k3s/node/certif
 import { operatorRequests } from '../../../../src/integrations/k3s/operator-requests.ts';
 import type { RequestName, RequestOf } from '../../../../src/model/requests.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
+import { said } from '../../model/views.ts';
 import { request } from '../../reconcile/requests.ts';
 import { memberWith, viewWith } from './samples.ts';
 
@@ -106,7 +107,7 @@ test('expiring certificates are named, without certificate authorities and files
   host.put(`${tls}/client-kubelet.crt`, '');
   assert.equal(await problem(nowMs), undefined);
   assert.match(
-    (await problem(nowMs + 1e11)) ?? '',
-    /: run "systemctl restart k3s" to renew .*\(client-admin\.crt\)$/,
+    said(await problem(nowMs + 1e11)),
+    /\(client-admin\.crt\): run "systemctl restart k3s" to renew/,
   );
 });

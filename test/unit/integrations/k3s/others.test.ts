@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
 import { K3sBench, markFile, readyBench } from './bench.ts';
 
@@ -23,7 +24,7 @@ test('a machine with a foreign k3s gets no role, and reports why', async () => {
   await bench.rounds(5);
   assert.deepEqual(bench.having('agent'), []);
   assert.equal(borea.reports[0]?.state, 'absent');
-  assert.match(borea.reports[0]?.detail ?? '', /not set up by ClusterOS.*k3s-uninstall\.sh/);
+  assert.match(reportText(borea.reports[0]), /not set up by ClusterOS.*k3s-uninstall\.sh/);
   assert.deepEqual([...host.files], before, 'no file has changed');
   assert.deepEqual(
     host.commands.filter(each => !each.startsWith('k3s --version')),
@@ -39,7 +40,7 @@ test('a foreign k3s is not changed, even if it was installed after the agent had
   const atlas = await bench.add('atlas', host);
   for (const [path, file] of files0) host.files.set(path, file);
   await bench.rounds(5);
-  assert.equal(atlas.reports.find(({ role }) => role === 'server')?.reason, 'foreign-k3s');
+  assert.equal(faultOf(atlas.reports.find(({ role }) => role === 'server')) ?? '', 'foreign-k3s');
   assert.deepEqual(bench.k3s.founders, []);
   assert.equal(host.text(files.config), '');
 });
@@ -50,7 +51,7 @@ test('a ClusterOS cluster does not use the k3s of another ClusterOS cluster', as
   host.put(markFile, JSON.stringify({ clusterId: 'former', kind: 'server', token: 3, startedWith: '' }));
   const atlas = await bench.add('atlas', host);
   await bench.rounds(5);
-  assert.equal(atlas.reports.find(({ role }) => role === 'server')?.reason, 'foreign-k3s');
+  assert.equal(faultOf(atlas.reports.find(({ role }) => role === 'server')) ?? '', 'foreign-k3s');
 });
 
 test('after a recovery, the cluster has a new ID, but still manages the same k3s', async () => {
@@ -75,8 +76,8 @@ test('an agent starts even if its record of the k3s installation is damaged, and
   borea.machine.host.put(markFile, '{"clusterId":');
   await bench.restartAgent(borea);
   await bench.rounds(3);
-  assert.equal(borea.reports[0]?.reason, 'mark-damaged');
-  assert.match(borea.reports[0]?.detail ?? '', /is damaged/);
+  assert.equal(faultOf(borea.reports[0]) ?? '', 'mark-damaged');
+  assert.match(reportText(borea.reports[0]), /is damaged/);
   assert.ok(borea.machine.life, 'k3s keeps running');
   assert.match(
     (await borea.k3s.withdraw(borea.machine.host)) ?? '',
@@ -138,5 +139,5 @@ test('a problem with the home folders is reported in one line, because other mem
   host.programs.set('stat', () => ({ exitCode: 1, stderr: 'stat: /home: stale\nstat: no answer\n' }));
   bench.change = { ...bench.change, settings: { home: { version: 1, settings: { storage: 'nas:/home' } } } };
   await bench.rounds(3);
-  assert.match(bench.report(bench.node('atlas'), 'server')?.detail ?? '', /stale; stat: no answer$/);
+  assert.match(reportText(bench.report(bench.node('atlas'), 'server')), /stale; stat: no answer$/);
 });

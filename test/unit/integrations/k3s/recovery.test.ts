@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
+import { reportText } from '../../../../src/model/report.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 
 /** Creates a cluster that has lost two of its three servers, so etcd has no majority. */
@@ -38,7 +39,7 @@ test('all reachable servers, including suspect ones, stop before the datastore i
   bench.recover(chosen);
   await bench.rounds(10);
   assert.deepEqual(bench.k3s.resets, []);
-  assert.match(chosen.reports.find(({ role }) => role === 'server')?.detail ?? '', /waiting for.*borea/);
+  assert.match(reportText(chosen.reports.find(({ role }) => role === 'server')), /waiting for.*borea/);
   borea.machine.habits.hangs = false;
   borea.state = 'alive';
   await bench.settle();
@@ -79,7 +80,7 @@ test('a failed reset is retried with increasing delays until the operator choose
   await bench.rounds(60);
   assert.ok(bench.k3s.resets.length >= 3 && bench.k3s.resets.length <= 7, `${bench.k3s.resets.length} tries`);
   assert.equal(bench.keptDatastores(chosen, 'recovery-'), 1);
-  assert.match(chosen.reports.find(({ state }) => state === 'failing')?.detail ?? '', /cannot be read/);
+  assert.match(reportText(chosen.reports.find(({ state }) => state === 'failing')), /cannot be read/);
   const second = bench.recover(chosen, 'whole');
   await bench.untilDone(second);
   assert.equal(bench.operation(first)?.reason, 'superseded');

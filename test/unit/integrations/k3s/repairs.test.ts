@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { textOf } from '../../../../src/host/file-text.ts';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
+import { reportText } from '../../../../src/model/report.ts';
 import { K3sBench, readyBench } from './bench.ts';
 
 const all = ['atlas', 'borea', 'ceres'];
@@ -23,7 +24,7 @@ test('in a healthy cluster, no pass starts, stops or writes anything', async () 
   assert.equal(bench.log.index, index);
   for (const { machine } of bench.nodes)
     for (const command of machine.host.commands)
-      assert.match(command, /^(ip -oneline address|systemctl) show/);
+      assert.match(command, /^((ip -oneline address|systemctl) show|journalctl )/);
 });
 
 test('a k3s that dies is restarted on every machine', async () => {
@@ -100,7 +101,7 @@ for (const name of ['borea', 'doris'])
     await bench.until(() => host.commands.some(line => line.includes('sha256sum')), 'the first check');
     for (let round = 0; round < 30; round++) {
       await bench.rounds(1);
-      const details = node.reports.map(({ detail }) => detail).join('\n');
+      const details = node.reports.map(reportText).join('\n');
       assert.match(details, /cannot check the k3s programs: env did not finish/);
     }
     assert.equal(node.machine.life, undefined);

@@ -1,4 +1,5 @@
 // Tests when a running k3s is restarted or admitted again. This must happen only when necessary, because it interrupts connections or pods.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -9,7 +10,11 @@ import {
   settleMs,
 } from '../../../../src/integrations/k3s/limits.ts';
 import { Restarts } from '../../../../src/integrations/k3s/node/restarts.ts';
+import { isRunning } from '../../../../src/integrations/k3s/node/service-unit.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
+import { MemoryHost } from '../../host/memory-host.ts';
 import { type K3sBench, readyBench } from './bench.ts';
+import { logOf } from './memory-unit.ts';
 
 const flannel = '/sys/class/net/flannel.1';
 /** Creates a cluster with a k3s version that can lose flannel's interface. At first, all machines have the interface. */
@@ -139,7 +144,7 @@ test('a folder that cannot be renamed is reported, and does not stop the agent',
   await bench.rounds(30);
   const [report] = borea.reports;
   assert.equal(report?.state, 'failing');
-  assert.match(report?.detail ?? '', /EBUSY.*server\/db/);
+  assert.match(reportText(report), /EBUSY.*server\/db/);
   host.rename = rename.bind(host);
   await bench.settle();
   assert.deepEqual(bench.having('server'), ['atlas', 'ceres', 'doris']);
@@ -221,7 +226,7 @@ test('a k3s that keeps failing is restarted with increasing delays, but a k3s th
   const once = await startsWhileFailing('level=fatal msg="invalid token format"', true);
   assert.ok(once <= 2, `${once} starts of what cannot start`);
   await bench.rounds(5);
-  assert.equal(bench.report(doris, 'agent')?.reason, 'token-malformed', 'nothing has changed since');
+  assert.equal(faultOf(bench.report(doris, 'agent')) ?? '', 'token-malformed', 'nothing has changed since');
   await bench.restartAgent(doris);
   await bench.settle();
 });
@@ -236,7 +241,7 @@ test('after k3s has exited, the report names the step that failed', async () => 
     const line = 'time="x" level=fatal msg="listen tcp :10250: bind: address already in use"';
     node.machine.habits.failure = { line, ends: true };
     if (node.machine.life) bench.k3s.kill(node.machine);
-    await bench.until(() => bench.report(node, role)?.reason === 'port-in-use', 'k3s to exit');
+    await bench.until(() => (faultOf(bench.report(node, role)) ?? '') === 'k3s-port-in-use', 'k3s to exit');
     assert.equal(bench.report(node, role)?.step, 'start');
   }
 });
@@ -269,4 +274,41 @@ test('a k3s that is newer than the servers does not start, even while no server 
   assert.deepEqual(bench.starts(doris), before);
   doris.facts = { versions: { k3s: 'v1.34.9' } };
   await bench.until(() => doris.machine.life !== undefined, 'a compatible k3s to start without a server');
+});
+
+test('a start that waits in the queue of systemd is no exit, and neither is a systemd that does not answer', async () => {
+  const host = new MemoryHost();
+  const answers = { ActiveState: 'inactive', Job: '812' };
+  host.programs.set('systemctl', args => ({
+    stdout: args.includes('--property=Job') ? answers.Job : answers.ActiveState,
+  }));
+  assert.equal(await isRunning(host, 'server'), true);
+  answers.Job = '';
+  assert.equal(await isRunning(host, 'server'), false);
+  host.programs.set('systemctl', () => ({ exitCode: -1, hasTimedOut: true }));
+  await assert.rejects(isRunning(host, 'server'), { reason: 'systemd-slow' });
+});
+
+test('a kubelet in a crash loop is named, also while k3s starts again', async () => {
+  const bench = await readyBench(3);
+  const node = await bench.add('doris');
+  const line =
+    'level=fatal msg="Shutdown request received: kubelet exited: failed to run Kubelet: running with swap on"';
+  node.machine.habits.failure = { line, ends: true };
+  await bench.rounds(60);
+  for (let round = 0; round < 100; round++) {
+    await bench.rounds(1);
+    assert.match(reportText(bench.report(node, 'agent')), /the kubelet does not start .*swap on/);
+  }
+});
+
+test('network policies that do not load are a warning', async () => {
+  const bench = await readyBench(1);
+  const node = bench.node('atlas');
+  node.machine.host.put(
+    logOf('server'),
+    'level=warning msg="Skipping network policy controller start, ipset unavailable"\n',
+  );
+  await bench.until(() => faultOf(bench.report(node, 'server')) === 'policies-off', 'the warning');
+  assert.equal(bench.report(node, 'server')?.state, 'ready');
 });

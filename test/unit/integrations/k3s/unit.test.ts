@@ -2,6 +2,7 @@
 // restarts k3s.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { faultOf } from '../../../../src/model/report.ts';
 import { K3sBench, type Node } from './bench.ts';
 
 const own = '/etc/systemd/system/k3s.service';
@@ -57,7 +58,7 @@ test('the reason for a failure is read from the journal of the last start', asyn
     ends: true,
   };
   bench.k3s.kill(borea.machine);
-  const reason = () => bench.report(borea, 'agent')?.reason;
+  const reason = () => faultOf(bench.report(borea, 'agent')) ?? '';
   await bench.until(() => reason() === 'interface-missing', 'the reason to be reported', 10);
   borea.machine.habits.failure = undefined;
   await bench.settle();

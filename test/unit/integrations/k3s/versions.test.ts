@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { losesFlannel, skewOf, versionFrom } from '../../../../src/integrations/k3s/versions.ts';
 import { versionProblem } from '../../../../src/integrations/k3s/view.ts';
+import { said } from '../../model/views.ts';
 
 test('a kubelet may be up to three minor versions older than the servers, but not newer', () => {
   const skew = (own: string, server: string) => skewOf(versionFrom(own), versionFrom(server));
   assert.equal(skew('v1.34.9+k3s1', 'v1.34.1+k3s1'), undefined, 'patch versions may differ');
   assert.equal(skew('v1.31.0+k3s1', 'v1.34.9+k3s1'), undefined);
-  assert.match(skew('v1.30.9+k3s1', 'v1.34.9+k3s1') ?? '', /more than three minor versions older/);
-  assert.match(skew('v1.35.0+k3s1', 'v1.34.9+k3s1') ?? '', /is newer than v1\.34\.9 on the servers/);
+  assert.match(said(skew('v1.30.9+k3s1', 'v1.34.9+k3s1')), /more than three minor versions older/);
+  assert.match(said(skew('v1.35.0+k3s1', 'v1.34.9+k3s1')), /is newer than v1\.34\.9 on the servers/);
   assert.equal(skew('something', 'v1.34.9+k3s1'), undefined, 'k3s itself has to check an unknown version');
 });
 

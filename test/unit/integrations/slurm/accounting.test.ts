@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accountsBytesMax, accountsWriteMs } from '../../../../src/integrations/slurm/limits.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { defaultSettings } from '../../../../src/model/slurm.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './bench.ts';
 import { accountsOf, giveAccounting, record, unregisteredFile } from './memory-accounting.ts';
@@ -111,7 +112,7 @@ test('the report stops saying that accounting is waiting once the database is be
   assert.ok(accounting);
   const taken = host.text(takenFile);
   host.files.delete(takenFile);
-  assert.match((await accounting.pass(host, view, () => {}))[0]?.detail ?? '', /^waiting for the controller/);
+  assert.match(reportText((await accounting.pass(host, view, () => {}))[0]), /^waiting for the controller/);
   host.put(takenFile, taken);
   const reported: string[] = [];
   await accounting.pass(host, view, ({ detail }) => reported.push(detail));
@@ -134,8 +135,8 @@ test('slurmctld uses accounting only if it has accounting state or slurmdbd answ
   const { bench, a, report } = await accountingCluster(({ host }) => host.programs.delete('slurmdbd'));
   assert.equal(reportOf(a, 'controller').state, 'ready');
   assert.match(a.host.text(controllerConf), /accounting_storage\/none/);
-  assert.deepEqual([report().state, report().reason], ['failing', 'slurmdbd-missing']);
-  assert.match(report().detail, /apt-get install slurmdbd/);
+  assert.deepEqual([report().state, faultOf(report()) ?? ''], ['failing', 'program-missing']);
+  assert.match(reportText(report()), /apt-get install slurmdbd/);
   a.host.put('/var/lib/slurm/slurmctld/last_tres', 'as of earlier');
   await bench.settle(a);
   assert.match(a.host.text(controllerConf), /accounting_storage\/none/, 'every slurmctld writes last_tres');
@@ -156,7 +157,7 @@ test('a slurmctld that does not register with slurmdbd is restarted with backoff
   const second = await pidAfter(20_000);
   assert.notEqual(second, first);
   assert.equal(await pidAfter(20_000), second);
-  assert.equal(report().reason, 'not-recording');
+  assert.equal(faultOf(report()) ?? '', 'not-recording');
   a.host.files.delete(unregisteredFile);
   await pidAfter(0);
   assert.equal(report().state, 'ready');
@@ -251,9 +252,9 @@ for (const [title, packed, detail] of [
     await move(b);
     assert.equal(reportOf(b, 'controller').state, 'ready');
     const report = reportOf(b, 'accounting');
-    const reason = title === 'invalid' ? 'unexpected' : 'accounts-damaged';
-    assert.deepEqual([report.state, report.reason], ['failing', reason]);
-    assert.match(report.detail, detail);
+    const reason = title === 'invalid' ? 'slurm-failed' : 'accounts-damaged';
+    assert.deepEqual([report.state, faultOf(report) ?? ''], ['failing', reason]);
+    assert.match(reportText(report), detail);
     assert.equal(b.host.text(dump), packed);
   });
 
@@ -263,11 +264,13 @@ test('a dump that is too large for the state copies or for the disk is reported,
   const before = a.host.text(dump);
   await dumped(bench, a, 'x'.repeat(accountsBytesMax));
   assert.equal(a.host.text(dump), before);
-  assert.deepEqual([report().state, report().reason], ['ready', 'accounts-too-large']);
+  assert.deepEqual([report().state, faultOf(report()) ?? ''], ['ready', 'slurm-upkeep']);
+  assert.match(reportText(report()), /^a failover would lose accounting data: the accounting dump is 33 MiB/);
   assert.ok(![...a.host.files.keys()].some(path => path.includes('/work/')), 'no temporary files are left');
   a.host.freeBytes = 100 * 2 ** 20;
   await dumped(bench, a);
-  assert.deepEqual([report().state, report().reason], ['ready', 'accounts-no-room']);
+  assert.match(reportText(report()), /not enough disk space/);
+  assert.deepEqual([report().state, faultOf(report()) ?? ''], ['ready', 'slurm-upkeep']);
 });
 
 test('accounting data of another cluster is not used', async () => {
@@ -294,7 +297,10 @@ test('the controller can move even if the last dump fails, and the report says w
   await bench.pass(a);
   const released = reportOf(a, 'controller');
   assert.equal(released.state, 'released');
-  assert.match(released.detail, /accounting data recorded since the last dump has been lost: .*errno 28/);
+  assert.match(
+    reportText(released),
+    /accounting data recorded since the last dump has been lost: .*errno 28/,
+  );
   await bench.settle(b);
   assert.equal(reportOf(b, 'controller').state, 'ready');
 });
@@ -305,7 +311,7 @@ test('a move reports the loss if the database runs but does not answer', async (
     a.host.programs.set(program, () => ({ exitCode: 1, stderr: 'Too many connections' }));
   bench.move(b);
   await bench.pass(a);
-  assert.match(reportOf(a, 'controller').detail, /has been lost: .*Too many connections/);
+  assert.match(reportText(reportOf(a, 'controller')), /has been lost: .*Too many connections/);
 });
 
 test('a database from an earlier term does not replace the dump that a takeover has just fetched', async () => {

@@ -1,8 +1,10 @@
 // Tests that a worker detects and reports problems between itself and the controller, on two fake machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { answerRequest } from '../../../../src/reconcile/counterparts.ts';
 import type { MemoryHost } from '../../host/memory-host.ts';
+import { said, shown } from '../../model/views.ts';
 import { Bench, reportOf } from './bench.ts';
 
 /** atlas runs slurmctld and slurmd. borea runs only slurmd. `pass` lets some time pass, and then runs a pass on both machines. */
@@ -36,9 +38,9 @@ test('a worker reports how far its clock is off, and keeps this text while the d
   borea.host.clockAheadS = 600;
   await pass();
   const report = worker();
-  assert.deepEqual([report.state, report.reason], ['failing', 'clock-skew']);
+  assert.deepEqual([report.state, faultOf(report) ?? ''], ['failing', 'clock-skew']);
   assert.match(
-    report.detail,
+    reportText(report),
     /^the clock on this machine is 10 min ahead of the clock on atlas.*"timedatectl set-ntp true"/,
   );
   assert.equal(reportOf(atlas, 'worker').state, 'ready', 'other workers are not affected');
@@ -50,7 +52,7 @@ test('a worker reports how far its clock is off, and keeps this text while the d
   assert.deepEqual(worker(), report);
   borea.host.clockAheadS = -400;
   await pass(20_000);
-  assert.match(worker().detail, /^the clock on this machine is 7 min behind the clock on atlas/);
+  assert.match(reportText(worker()), /^the clock on this machine is 7 min behind the clock on atlas/);
   borea.host.clockAheadS = 0;
   await pass();
   assert.equal(worker().state, 'ready');
@@ -60,8 +62,8 @@ test("the worker reports that its munged uses the wrong key, and restarts it wit
   const { borea, pass, worker } = await readyPair();
   startMungedWith(borea.host, 8);
   await pass();
-  const { state, reason, detail } = worker();
-  assert.deepEqual([state, reason], ['failing', 'munge-key-differs']);
+  const { state, reason, detail } = shown(worker());
+  assert.deepEqual([state, reason], ['failing', 'munge-key-stale']);
   assert.match(
     detail,
     /is using a different key on this machine than on atlas: the agent is restarting munged$/,
@@ -81,16 +83,20 @@ test("the worker reports that the controller's munged uses the wrong key, and re
     await bench.pass(borea);
   }
   assert.equal(starts(), before + 1);
-  assert.equal(worker().reason, 'munge-key-differs');
+  assert.equal(faultOf(worker()) ?? '', 'munge-key-differs');
   assert.match(
-    worker().detail,
+    reportText(worker()),
     /^munged on atlas is not using .*"kill \$\(cat \/run\/munge\/munged\.pid\)" on that machine/,
   );
   bench.isConnected = false;
   await bench.pass(borea);
   bench.wallMs += 20_000;
   await bench.pass(borea);
-  assert.equal(worker().reason, 'munge-key-rejected', "SLURM's own error, if the controller does not answer");
+  assert.equal(
+    faultOf(worker()) ?? '',
+    'munge-key-rejected',
+    "SLURM's own error, if the controller does not answer",
+  );
 });
 
 test('a node gives other nodes only a credential of an unprivileged user, and rejects unknown questions', async () => {
@@ -111,24 +117,24 @@ test('a worker reports a user who has a different UID on the controller', async 
   atlas.host.users.set('alice', 3001);
   borea.host.users.set('alice', 3002).set('bob', 3001);
   await pass();
-  assert.equal(worker().reason, '', 'at most one check a minute');
+  assert.equal(faultOf(worker()) ?? '', '', 'at most one check a minute');
   await pass(aMinute);
-  assert.deepEqual([worker().state, worker().reason], ['ready', 'uid-differs']);
+  assert.deepEqual([worker().state, faultOf(worker()) ?? ''], ['ready', 'uid-differs']);
   assert.equal(
-    worker().detail,
+    said(worker().problems?.[0]),
     'SLURM starts jobs by UID, but alice has UID 3001 on atlas and 3002 on borea: run "clusterctl user add" for each of them',
   );
   assert.deepEqual(
-    atlas.reports.map(({ reason }) => reason),
+    atlas.reports.map(each => faultOf(each) ?? ''),
     ['', ''],
   );
   borea.host.users.delete('alice');
   await pass(aMinute);
-  assert.match(worker().detail, /alice has UID 3001 on atlas and no UID on borea:/);
+  assert.match(reportText(worker()), /alice has UID 3001 on atlas and no UID on borea:/);
   borea.host.users.set('alice', 3001);
   await pass(aMinute);
-  assert.equal(worker().reason, '');
-  assert.doesNotMatch(worker().detail, /alice/);
+  assert.equal(faultOf(worker()) ?? '', '');
+  assert.doesNotMatch(reportText(worker()), /alice/);
 });
 
 test('the controller reports a user that is unknown on its machine, but the workers do not', async () => {
@@ -136,13 +142,13 @@ test('the controller reports a user that is unknown on its machine, but the work
   bench.slurms.uids.push(3001);
   borea.host.users.set('alice', 3001);
   await pass(aMinute);
-  const { state, reason, detail } = reportOf(atlas, 'controller');
+  const { state, reason, detail } = shown(reportOf(atlas, 'controller'));
   assert.deepEqual([state, reason], ['ready', 'uid-unknown']);
   assert.match(
     detail,
     /^slurmctld will not start jobs for users that do not exist on this machine \(UID 3001\)/,
   );
-  assert.equal(worker().reason, '');
+  assert.equal(faultOf(worker()) ?? '', '');
 });
 
 test('a long list of users with different UIDs is shortened, and is kept while the controller does not answer', async () => {
@@ -153,7 +159,7 @@ test('a long list of users with different UIDs is shortened, and is kept while t
   }
   await pass(aMinute);
   const before = worker();
-  assert.match(before.detail, /user3003 has UID .*; and 6 more/);
+  assert.match(reportText(before), /user3003 has UID .*; and 6 more/);
   bench.isConnected = false;
   await pass(aMinute);
   assert.deepEqual(worker(), before);

@@ -8,6 +8,7 @@ import { accountingFromStart } from '../../../../src/integrations/slurm/config/s
 import { partsOf } from '../../../../src/integrations/slurm/names.ts';
 import { decideSlurm } from '../../../../src/integrations/slurm/plan/decide.ts';
 import type { Capability } from '../../../../src/model/facts.ts';
+import { newProblem } from '../../../../src/model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../../src/model/report.ts';
 import { settingsOf } from '../../../../src/model/slurm.ts';
 import type { ViewNode } from '../../../../src/model/view.ts';
@@ -17,8 +18,8 @@ import { applied, emptyLog as empty, type LogState as Log } from '../k3s/log-sta
 const ids = ['a', 'b', 'c'] as const;
 const service = 'slurm';
 
-type Said = Pick<ServiceReport, 'state' | 'step' | 'reason' | 'detail'>;
-const ready: Said = { state: 'ready', step: '', reason: '', detail: '' };
+type Said = Pick<ServiceReport, 'state' | 'step' | 'problems' | 'detail'>;
+const ready: Said = { state: 'ready', step: '', detail: '' };
 
 const viewOf = (log: Log, self: string, nodes: readonly ViewNode[]) =>
   clusterView({ ...log, self: { id: self, name: self, ip: '100.64.0.1' }, nodes });
@@ -146,10 +147,19 @@ test('a daemon that crashes again and again adds only a few entries to the log',
   let log = decided(empty, 'a', () => ids.map(id => nodeOf(id)));
   const before = log.index;
   for (let pass = 0; pass < 200; pass++) {
-    const starting = { state: 'starting', step: 'slurmd', reason: '', detail: 'start slurmd' } as const;
+    const starting = { state: 'starting', step: 'slurmd', detail: 'start slurmd' } as const;
     log = decided(log, 'a', saying(starting));
     const detail = `running slurmd failed: process ${pass} died`;
-    log = decided(log, 'a', saying({ state: 'failing', step: 'registered', reason: 'unexpected', detail }));
+    log = decided(
+      log,
+      'a',
+      saying({
+        state: 'failing',
+        step: 'registered',
+        problems: [newProblem('unexpected', { cause: detail })],
+        detail: '',
+      }),
+    );
   }
   assert.ok(log.index - before <= 12, `${log.index - before} entries after 200 passes`);
 });
@@ -189,7 +199,12 @@ test('a controller that has served is replaced only by a node with a copy of its
   const from = controllerIn(first)?.token ?? 0;
   const moved = applied(first, { kind: 'move', service, role: 'controller', node: 'b', from });
   const log = decided(moved, 'c', saying(ready));
-  const full: Said = { state: 'failing', step: 'answering', reason: 'state-disk-full', detail: '' };
+  const full: Said = {
+    state: 'failing',
+    step: 'answering',
+    problems: [newProblem('state-disk-full')],
+    detail: '',
+  };
   const successorWith = (token: number, before: Log) =>
     controllerIn(decided(before, 'c', saying(full, { c: { reports: [standbyFor(token)] } })))?.node;
   assert.equal(successorWith(from, log), 'b');

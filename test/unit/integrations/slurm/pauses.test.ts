@@ -1,6 +1,7 @@
 // The controller is paused instead of killed, and its role moves late.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { openLease } from '../../model/views.ts';
 import { request } from '../../reconcile/requests.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './bench.ts';
@@ -28,7 +29,7 @@ test('a new agent continues the slurmctld that was paused when its lease expired
   a.slurm = bench.agentOn(a.id, a.host);
   await bench.pass(a);
   assert.ok(isPaused(a));
-  assert.match(reportOf(a, 'controller').detail, /^slurmctld is paused/);
+  assert.match(reportText(reportOf(a, 'controller')), /^slurmctld is paused/);
   bench.roleLease = openLease;
   await renew(bench, a);
   await bench.settle(a);
@@ -101,7 +102,7 @@ test('a new controller waits for a live member that does not say which copy it h
   bench.copies.silent = [c.id];
   bench.roleLease = { ...openLease, knownForMs: () => 10_000 };
   await bench.settle(b);
-  assert.equal(reportOf(b, 'controller').reason, 'newer-copy');
+  assert.equal(faultOf(reportOf(b, 'controller')) ?? '', 'newer-copy');
   bench.copies.silent = [];
   await bench.settle(b);
   assert.equal(reportOf(b, 'controller').state, 'ready');
@@ -125,6 +126,6 @@ test('a pass does not keep asking the controller at an address that the machine 
   a.host.interfaces.clear();
   a.host.interfaces.set('100.64.0.99', 'tailscale0');
   await bench.pass(a);
-  assert.match(reportOf(a, 'controller').detail, /waiting for the address/);
+  assert.match(reportText(reportOf(a, 'controller')), /waiting for the address/);
   assert.ok(queries < 5, `${queries} queries`);
 });

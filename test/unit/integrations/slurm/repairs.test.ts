@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { registrationDelayMs } from '../../../../src/integrations/slurm/limits.ts';
 import type { ServiceReport } from '../../../../src/model/report.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { Bench, reportOf, states } from './bench.ts';
 
 const slurmConf = '/etc/slurm/slurm.conf';
@@ -63,8 +64,14 @@ test('if a daemon dies after its start, the report quotes the latest error in it
   });
   await pass();
   const report = reportOf(node, 'controller');
-  assert.deepEqual([report.state, report.step, report.reason], ['failing', 'slurmctld', 'unexpected']);
-  assert.match(report.detail, /slurmctld.*\/var\/log\/slurm\/slurmctld\.log.*: fatal: the disk is on fire$/);
+  assert.deepEqual(
+    [report.state, report.step, faultOf(report) ?? ''],
+    ['failing', 'slurmctld', 'slurm-failed'],
+  );
+  assert.match(
+    reportText(report),
+    /slurmctld.*\/var\/log\/slurm\/slurmctld\.log.*: fatal: the disk is on fire$/,
+  );
   assert.equal(startsOf('slurmctld'), 1, 'one start in each pass');
   await pass();
   assert.deepEqual(reportOf(node, 'controller'), report, 'a repeated problem gives exactly the same report');
@@ -107,8 +114,12 @@ test('after a failover, nodes with running jobs register again, even if slurmctl
   assert.deepEqual(await pass(), ready);
   assert.deepEqual(signals, ['slurmd SIGHUP']);
   const controller = reportOf(node, 'controller');
-  assert.match(controller.detail, /^cannot update the nodes in slurmctld: /);
-  assert.notEqual(controller.reason, '', '"clusterctl status" warns only about reports with a reason');
+  assert.match(reportText(controller), /^cannot update the nodes in slurmctld: /);
+  assert.notEqual(
+    faultOf(controller) ?? '',
+    '',
+    '"clusterctl status" warns only about reports with a reason',
+  );
 });
 
 test('after a crash, an interactive job is cancelled only if each of its nodes has seen it end', async () => {
@@ -167,7 +178,10 @@ test('without a controller, a worker starts munged and waits, and does not repor
   borea.capabilities = [];
   bench.assignments = [{ ...controller, node: borea.id }, own];
   await pass();
-  assert.deepEqual([worker().state, worker().detail], ['starting', 'waiting for the controller on borea']);
+  assert.deepEqual(
+    [worker().state, reportText(worker())],
+    ['starting', 'waiting for the controller on borea'],
+  );
   assert.ok(host.runs('munged') && !host.runs('slurmd'));
 });
 
@@ -179,7 +193,7 @@ test('a controller that does not answer is reported as unreachable, and queried 
     hasTimedOut: true,
   }));
   await pass();
-  assert.deepEqual([worker().state, worker().reason], ['failing', 'controller-unreachable']);
+  assert.deepEqual([worker().state, faultOf(worker()) ?? ''], ['failing', 'controller-unreachable']);
   const asked = host.commands.filter(command => command.endsWith('show node atlas'));
   assert.equal(asked.length, 2, 'each query delays the pass by seconds');
 });
@@ -188,7 +202,7 @@ test('a node that was deleted in slurmctld returns after a restart of slurmd', a
   const { host, pass, worker } = await readyMachine();
   host.files.delete('/var/lib/slurm/slurmctld/nodes/atlas');
   await pass();
-  assert.deepEqual([worker().state, worker().reason], ['failing', 'not-registered']);
+  assert.deepEqual([worker().state, faultOf(worker()) ?? ''], ['failing', 'not-registered']);
   assert.deepEqual(await pass(), ready);
 });
 
@@ -197,8 +211,8 @@ test('a node that an operator has drained in SLURM is not resumed, and the repor
   const node = '/var/lib/slurm/slurmctld/nodes/atlas';
   host.put(node, `${host.text(node)}\nReason=bad disk [root@2026-11-23T12:00:00]`);
   await pass();
-  assert.deepEqual([worker().state, worker().reason], ['ready', 'drained-in-slurm']);
-  assert.match(worker().detail, /drained in SLURM \(bad disk\): .*"clusterctl member resume atlas"/);
+  assert.deepEqual([worker().state, faultOf(worker()) ?? ''], ['ready', 'drained-in-slurm']);
+  assert.match(reportText(worker()), /drained in SLURM \(bad disk\): .*"clusterctl member resume atlas"/);
   await pass();
   assert.ok(!host.commands.some(command => command.startsWith('scontrol update')));
 });
@@ -224,7 +238,7 @@ test('slurmctld records submissions in a folder that only its user can read', as
   assert.match(host.text(controllerConf), /\n# Of this start only\.\nJobSubmitPlugins=lua\n$/);
   assert.match(host.text(lua), /^-- Written by ClusterOS/);
   assert.deepEqual(host.folders.get('/var/lib/slurm/slurmctld/requests'), { mode: 0o700, owner: 'slurm' });
-  assert.equal(reportOf(node, 'controller').detail, '');
+  assert.equal(reportText(reportOf(node, 'controller')), '');
 });
 
 test("slurmctld also works with an operator's job_submit.lua or without its Lua plugin, and the report says what is missing", async () => {
@@ -243,7 +257,7 @@ test("slurmctld also works with an operator's job_submit.lua or without its Lua 
     assert.deepEqual(await pass(), ready);
     assert.ok(!host.text(controllerConf).includes('JobSubmitPlugins'));
     assert.match(
-      reportOf(node, 'controller').detail,
+      reportText(reportOf(node, 'controller')),
       /listed but not resubmitted.*cannot load job_submit\/lua/,
     );
   }

@@ -162,3 +162,25 @@ test('a large array does not push other finished jobs out of the list', async t 
     ['1 900 7', '500 1499 8_499'],
   );
 });
+
+test('a job that SLURM has refused says so, and what it asked for', () => {
+  const row = {
+    ...job,
+    resources: 'cpu=1,mem=9000G,node=1',
+    state: 'FAILED',
+    exitCode: '0:1',
+    reason: 'BadConstraints',
+    submitted: '100',
+    ended: '100',
+  };
+  const facts = { ...factsFrom(row, [], [], []), tasks: [] };
+  assert.equal(facts.state, 'REFUSED');
+  assert.match(
+    explain(facts).why,
+    /refused the job.*no machine has what it asks for\. It asked for 1 core and 9000G of memory/,
+  );
+  assert.match(explained(row), /failed with signal 1/);
+  const recorded = { ...factsFrom(undefined, [{ ...row, reason: 'None' }], [], []), tasks: [] };
+  assert.match(explain(recorded).why, /refused the job.*no machine has what it asks for, or a limit/);
+  assert.equal(factsFrom({ ...row, ended: '900' }, [], [], []).state, 'FAILED');
+});

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { featuresOf, memoryPerCpuMib } from '../../../../src/integrations/slurm/config/node-resources.ts';
 import { ownKeyIn, slurmConfText } from '../../../../src/integrations/slurm/config/slurm-conf.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import {
   changesBetween,
   defaultSettings,
@@ -199,7 +200,7 @@ test('new settings restart slurmctld once, and nodes get their new features and 
   assert.notEqual(settled, before);
   await bench.settle(a);
   assert.equal(a.host.pidOf('slurmctld'), settled);
-  assert.equal(reportOf(a, 'controller').detail, '');
+  assert.equal(reportText(reportOf(a, 'controller')), '');
   bench.tags.clear();
   await bench.settle(a);
   await bench.pass(a);
@@ -226,11 +227,11 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
     await bench.settle(a);
     assert.deepEqual(present(), before);
     assert.equal(reportOf(a, 'controller').state, state);
-    assert.match(reportOf(a, 'controller').detail, detail);
+    assert.match(reportText(reportOf(a, 'controller')), detail);
   }
   bench.settings = {};
   await bench.settle(a);
-  assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
+  assert.deepEqual([reportOf(a, 'controller').state, reportText(reportOf(a, 'controller'))], ['ready', '']);
 });
 
 /** The log of a slurmctld 24.11 whose lease ended while it was starting. */
@@ -252,10 +253,10 @@ test('new settings are not treated as rejected if the lease ends while slurmctld
   };
   bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
   await bench.pass(a);
-  assert.equal(reportOf(a, 'controller').reason, 'lease-expired');
+  assert.equal(faultOf(reportOf(a, 'controller')) ?? '', 'lease-expired');
   await bench.settle(a);
   assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
-  assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
+  assert.deepEqual([reportOf(a, 'controller').state, reportText(reportOf(a, 'controller'))], ['ready', '']);
 });
 
 test('new settings are not treated as rejected if their check times out', async () => {
@@ -270,7 +271,7 @@ test('new settings are not treated as rejected if their check times out', async 
   }));
   bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
   await bench.pass(a);
-  assert.match(reportOf(a, 'controller').detail, /cannot check the SLURM settings/);
+  assert.match(reportText(reportOf(a, 'controller')), /cannot check the SLURM settings/);
   programs.set('env', check);
   await bench.settle(a);
   assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
@@ -300,7 +301,7 @@ for (const [what, outcome] of [
     bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
     await bench.settle(a);
     assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
-    assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
+    assert.deepEqual([reportOf(a, 'controller').state, reportText(reportOf(a, 'controller'))], ['ready', '']);
   });
 
 test('the lines in an operator’s local.conf are used, and the file is not changed', async () => {

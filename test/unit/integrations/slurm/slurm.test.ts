@@ -5,6 +5,7 @@ import { slurmConfText } from '../../../../src/integrations/slurm/config/slurm-c
 import { errorFrom, isPermanent } from '../../../../src/integrations/slurm/errors.ts';
 import { decideSlurm } from '../../../../src/integrations/slurm/plan/decide.ts';
 import type { ServiceReport } from '../../../../src/model/report.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { defaultSettings } from '../../../../src/model/slurm.ts';
 import { reconcile } from '../../../../src/reconcile/reconciler.ts';
 import { action } from '../../../../src/reconcile/step.ts';
@@ -15,7 +16,7 @@ const controllerReady = ['controller ready', 'worker ready'];
 const standbyReady = ['standby ready', 'worker ready'];
 const stateFolder = '/var/lib/slurm/slurmctld';
 const slurmNode = ({ host }: Node, name: string) => host.text(`${stateFolder}/nodes/${name}`);
-const failure = ({ state, reason }: ServiceReport) => [state, reason];
+const failure = (report: ServiceReport) => [report.state, faultOf(report)];
 
 test('three new machines become a SLURM cluster with one controller and three workers', async () => {
   const { bench, a, b, c } = await readyCluster();
@@ -73,7 +74,7 @@ test('slurmctld does not run while the machines switch to a new munge key', asyn
   bench.secrets.set(name, new Uint8Array(1024).fill(7));
   await bench.pass(b);
   assert.notEqual(keyOn(b), 7, 'with the new key, the worker could not decode messages from slurmctld');
-  assert.match(reportOf(b, 'worker').detail, /waiting for the controller on atlas/);
+  assert.match(reportText(reportOf(b, 'worker')), /waiting for the controller on atlas/);
   let pauses = 0;
   a.host.pause = async () => {
     pauses += 1;
@@ -99,7 +100,7 @@ test('a drained worker first reports its running jobs and then that it is draine
   bench.drains.set(b.id, operatorDrain('new fans', 5000));
   await bench.settle(a);
   assert.deepEqual(states(b), ['standby ready', 'worker draining']);
-  assert.match(reportOf(b, 'worker').detail, /job 17 \(games\) is still running/);
+  assert.match(reportText(reportOf(b, 'worker')), /job 17 \(games\) is still running/);
   assert.match(slurmNode(a, 'borea'), /Reason=ClusterOS: new fans/);
   bench.wallMs = 5000;
   await bench.settle(a);
@@ -150,12 +151,12 @@ test('if a program is missing, the join fails with a reason and a fix, and succe
   b.host.programs.delete('slurmd');
   await bench.settle(a);
   const report = reportOf(b, 'worker');
-  assert.deepEqual([...failure(report), report.step], ['failing', 'slurmd-missing', 'slurmd']);
-  assert.match(report.detail, /slurmd is not installed: run "apt-get install slurmd --no-remove"/);
-  assert.deepEqual(outcomes(), ['failed slurmd-missing']);
+  assert.deepEqual([...failure(report), report.step], ['failing', 'program-missing', 'slurmd']);
+  assert.match(reportText(report), /slurmd is not installed: run "apt-get install slurmd --no-remove"/);
+  assert.deepEqual(outcomes(), ['failed program-missing']);
   b.host.programs.set('slurmd', slurmd);
   await bench.settle(a);
-  assert.deepEqual(outcomes(), ['failed slurmd-missing', 'done ']);
+  assert.deepEqual(outcomes(), ['failed program-missing', 'done ']);
 });
 
 test('a member without SLURM only reports that SLURM is absent, and only if another member has SLURM', async () => {
@@ -172,14 +173,21 @@ test('a member without SLURM only reports that SLURM is absent, and only if anot
   assert.deepEqual(states(a), controllerReady);
   assert.deepEqual(
     dione.reports.map(({ role, state, token, detail }) => [role, state, token, detail]),
-    [['worker', 'absent', 0, 'install slurm-wlm and munge, then run "systemctl restart node-agent"']],
+    [
+      [
+        'worker',
+        'absent',
+        0,
+        'SLURM is not installed: install slurm-wlm and munge, then run "systemctl restart node-agent"',
+      ],
+    ],
   );
   assert.deepEqual(dione.host.commands, []);
   assert.ok(!bench.operations.some(({ node }) => node === dione.id));
   const other = await bench.add('eos');
   other.capabilities = [];
   await bench.settle(a);
-  assert.match(other.reports[0]?.detail ?? '', /^SLURM was installed after the agent started/);
+  assert.match(reportText(other.reports[0]), /^SLURM was installed after the agent started/);
 });
 
 test('a slurmd with an incompatible version is not started, and the report names the version to install', async () => {
@@ -192,7 +200,7 @@ test('a slurmd with an incompatible version is not started, and the report names
   const report = reportOf(b, 'worker');
   assert.deepEqual([...failure(report), report.step], ['failing', 'version-mismatch', 'slurmd']);
   assert.match(
-    report.detail,
+    reportText(report),
     /slurmd 20\.02\.7 is incompatible with slurmctld 22\.05\.8 on atlas: install SLURM 22\.05 on this machine, then run "systemctl restart node-agent"$/,
   );
   assert.ok(!b.host.runs('slurmd'));
@@ -215,7 +223,7 @@ test('a node refuses a role assignment with an outdated token or with a damaged 
   b.slurm = bench.agentOn(b.id, b.host);
   await bench.pass(b);
   assert.deepEqual(failure(reportOf(b, 'worker')), ['failing', 'stale-token']);
-  assert.match(reportOf(b, 'worker').detail, new RegExp(`its token is 1, but .* ${newest.token}$`));
+  assert.match(reportText(reportOf(b, 'worker')), new RegExp(`its token is 1, but .* ${newest.token}$`));
   assert.equal(b.host.processes.size, 0, 'nothing was started');
   b.host.put(fencingFile, 'x');
   await bench.pass(b);
@@ -231,16 +239,16 @@ test('known errors of SLURM get a reason code, and unknown errors count as tempo
   const words = {
     'munge-missing':
       'Munge encode failed: Failed to access "/run/munge/munge.socket.2" (Did you start munged?)',
-    'clock-skew': 'unmunge: Error: Rewound credential (16)',
+    'credential-expired': 'unmunge: Error: Rewound credential (16)',
     'munge-key-rejected': 'slurmd: error: Zero Bytes were transmitted or received',
     'wrong-cluster-name': 'fatal: CLUSTER NAME MISMATCH.',
     'wrong-host': 'fatal: This host (node-e/node-e) not a valid controller',
     'port-in-use': 'fatal: slurm_init_msg_engine_port error Address already in use',
     'controller-unreachable': 'slurm_load_jobs error: Unable to contact slurm controller (connect failure)',
-    'version-mismatch': 'slurmd: error: Incompatible versions of client and server code',
-    unexpected: 'an unknown error',
+    'protocol-mismatch': 'slurmd: error: Incompatible versions of client and server code',
+    'slurm-failed': 'an unknown error',
   };
-  const permanent = ['wrong-cluster-name', 'wrong-host', 'version-mismatch'];
+  const permanent = ['wrong-cluster-name', 'wrong-host', 'protocol-mismatch'];
   for (const [reason, text] of Object.entries(words)) {
     const error = errorFrom('starting it', text);
     assert.equal(error.reason, reason);
@@ -324,7 +332,7 @@ test('a controller whose disk is full loses its role to a node with free space, 
   await bench.settle(a);
   assert.ok(a.host.runs('slurmctld'));
   assert.deepEqual(states(a), ['controller failing', 'worker ready']);
-  assert.equal(reportOf(a, 'controller').reason, 'state-disk-full');
+  assert.equal(faultOf(reportOf(a, 'controller')) ?? '', 'state-disk-full');
   a.host.freeBytes = 2 ** 30;
   await bench.settle(a);
   assert.deepEqual(states(a), controllerReady);

@@ -7,7 +7,9 @@ import { nodesFrom } from '../../../../src/integrations/slurm/commands.ts';
 import { supervisedSlurmctld } from '../../../../src/integrations/slurm/controller/lease.ts';
 import { outOfMemoryGroup } from '../../../../src/integrations/slurm/worker/job-cgroups.ts';
 import { StuckSteps } from '../../../../src/integrations/slurm/worker/stuck-steps.ts';
+import { reportText } from '../../../../src/model/report.ts';
 import type { MemoryHost } from '../../host/memory-host.ts';
+import { shown } from '../../model/views.ts';
 import { Bench, reportOf, states } from './bench.ts';
 
 const controllersFile = '/sys/fs/cgroup/cgroup.controllers';
@@ -48,7 +50,7 @@ test('with systemd and cgroup v2, slurmd limits jobs with cgroups', async () => 
   assert.match(conf, /^ProctrackType=proctrack\/cgroup\nTaskPlugin=task\/cgroup,task\/affinity$/m);
   assert.match(conf, /^JobAcctGatherType=jobacct_gather\/cgroup$/m);
   assert.match(host.text('/etc/slurm/clusteros-slurmctld.conf'), /^ProctrackType=proctrack\/cgroup$/m);
-  assert.deepEqual([worker().state, worker().detail], ['ready', '']);
+  assert.deepEqual([worker().state, reportText(worker())], ['ready', '']);
 });
 
 test('without a required cgroup controller, jobs are not limited, and the worker reports this', async () => {
@@ -56,7 +58,7 @@ test('without a required cgroup controller, jobs are not limited, and the worker
   assert.match(host.text('/etc/slurm/slurm.conf'), /^ProctrackType=proctrack\/linuxproc$/m);
   assert.equal(host.text(cgroupConf), '');
   assert.equal(worker().state, 'ready');
-  assert.match(worker().detail, /can use more memory than they requested/);
+  assert.match(reportText(worker()), /can use more memory than they requested/);
 });
 
 test("an operator's cgroup.conf is kept, but a generated file is restored after a change", async () => {
@@ -104,7 +106,7 @@ test('if a daemon dies before it opens its log, the report quotes the journal', 
     host.programs.set('journalctl', () => ({ stdout: 'error: first\nfatal: no cgroup plugin\n' }));
   });
   assert.equal(worker().state, 'failing');
-  assert.match(worker().detail, /running slurmd .*failed: fatal: no cgroup plugin/);
+  assert.match(reportText(worker()), /running slurmd .*failed: fatal: no cgroup plugin/);
 });
 
 test('a daemon whose start has timed out, but still succeeds, is not started again', async () => {
@@ -143,7 +145,7 @@ test('if a unit cannot be masked, no daemon of SLURM starts, and the report cont
       verb === 'show' ? {} : { exitCode: 1, stderr: 'File already exists' },
     );
   const { node, host } = await machine(refuse);
-  const { state, reason, detail } = reportOf(node, 'controller');
+  const { state, reason, detail } = shown(reportOf(node, 'controller'));
   assert.deepEqual([state, reason], ['failing', 'unit-not-masked']);
   assert.match(detail, /move \/etc\/systemd\/system\/slurmctld.service.* aside/);
   assert.ok(!host.runs('slurmctld') && !host.runs('slurmd'));

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TailnetChecks } from '../../../../src/controllers/tailnet/tailnet.ts';
 import { tailscaleLocalApi } from '../../../../src/integrations/tailscale/local-api.ts';
+import { faultOf, reportText } from '../../../../src/model/report.ts';
 import type { ClusterView } from '../../../../src/model/view.ts';
 import { snapFindings, tailnetFindings } from '../../../../src/setup/tailnet.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
@@ -29,7 +30,9 @@ async function world(t: TestContext) {
   const nodes = [node('atlas', 1), node('borea', 2), node('ceres', 3, { kind: 'laptop' })];
   const reportAfter = async (ms: number) => {
     const view = { self: { id: 'atlas' }, nodes, nowMs: ms, wallMs: startMs + ms } as unknown as ClusterView;
-    return (await checks.pass(new MemoryHost(), view)).map(({ role, detail }) => `${role}: ${detail}`).join();
+    return (await checks.pass(new MemoryHost(), view))
+      .map(each => `${faultOf(each)}: ${reportText(each)}`)
+      .join();
   };
   const setup = async () =>
     tailnetFindings(await api.status(), await api.prefs(), startMs)

@@ -14,12 +14,12 @@ import {
   statusShape,
 } from '../../../../src/integrations/tailscale/schemas.ts';
 import {
-  expiryOf,
+  expiryProblem,
   isRelayed,
-  relayProblem,
   tailnetWarnings,
 } from '../../../../src/integrations/tailscale/warnings.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
+import { said } from '../../model/views.ts';
 import { device, type FakeDevice } from './fake-tailscaled.ts';
 
 const ours = { Tags: ['tag:cluster'] };
@@ -65,30 +65,33 @@ test('a machine that is not signed in has no device in the tailnet', () => {
   assert.deepEqual([status.Self, status.Peer, warn(status)], [undefined, [], []]);
 });
 
-const expiry = (fields: Partial<FakeDevice>) => expiryOf(tailnet(device('atlas', 1, fields)).Self, nowMs);
+const expiry = (fields: Partial<FakeDevice>) =>
+  expiryProblem(tailnet(device('atlas', 1, fields)).Self, nowMs);
 
 test("a key without an expiry, or with Go's zero time, is no problem", () => {
   assert.deepEqual([expiry({}), expiry({ KeyExpiry: '0001-01-01T00:00:00Z' })], [undefined, undefined]);
 });
 
 test('a key that expires is named with its date, however far away', () => {
-  assert.equal(expiry({ KeyExpiry: inDays(180) })?.leftDays, 180);
-  assert.match(expiry({ KeyExpiry: inDays(3) })?.why ?? '', /expires on 2026-11-30/);
+  assert.deepEqual(
+    [180, 3].map(days => expiry({ KeyExpiry: inDays(days) })?.code),
+    ['key', 'key-urgent'],
+  );
+  assert.match(said(expiry({ KeyExpiry: inDays(3) })), /expires on 2026-11-30/);
 });
 
 test('an expired key has another hint, because disabling key expiry no longer helps', () => {
   for (const fields of [{ KeyExpiry: inDays(-1) }, { KeyExpiry: inDays(3), Expired: true }])
-    assert.match(expiry(fields)?.fix ?? '', /tailscale up/);
+    assert.match(said(expiry(fields)), /tailscale up/);
 });
 
-test('only an active peer without a direct path or a peer relay is relayed, and few are named', () => {
+test('only an active peer without a direct path or a peer relay is relayed', () => {
   const active = (fields: Partial<FakeDevice>) => device('p', 2, { Active: true, ...fields });
   const peers = [{}, { CurAddr: '192.0.2.1:41641' }, { PeerRelay: '192.0.2.9:7777:1' }, { Active: false }];
   assert.deepEqual(
     peers.flatMap(each => tailnet(null, [active(each)]).Peer.map(isRelayed)),
     [true, false, false, false],
   );
-  assert.match(relayProblem([...'abcdefg']).why, /a, b, c, d, e and 2 more/);
 });
 
 test('problems that tailscaled reports are passed on', () => {

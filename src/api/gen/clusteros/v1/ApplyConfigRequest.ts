@@ -9,6 +9,7 @@ export interface ApplyConfigRequest {
   'dryRun'?: (boolean);
   'force'?: (boolean);
   'webhook'?: (string);
+  'heartbeatUrl'?: (string);
   '_version'?: "version";
 }
 
@@ -19,5 +20,6 @@ export interface ApplyConfigRequest__Output {
   'dryRun': (boolean);
   'force': (boolean);
   'webhook': (string);
+  'heartbeatUrl': (string);
   '_version'?: "version";
 }

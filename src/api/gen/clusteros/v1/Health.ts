@@ -6,6 +6,7 @@ import type { ClusterStatus as _clusteros_v1_ClusterStatus, ClusterStatus__Outpu
 import type { Member as _clusteros_v1_Member, Member__Output as _clusteros_v1_Member__Output } from '../../clusteros/v1/Member.ts';
 import type { Operation as _clusteros_v1_Operation, Operation__Output as _clusteros_v1_Operation__Output } from '../../clusteros/v1/Operation.ts';
 import type { Problem as _clusteros_v1_Problem, Problem__Output as _clusteros_v1_Problem__Output } from '../../clusteros/v1/Problem.ts';
+import type { Loss as _clusteros_v1_Loss, Loss__Output as _clusteros_v1_Loss__Output } from '../../clusteros/v1/Loss.ts';
 
 export interface Health {
   'verdict'?: (_clusteros_v1_Verdict);
@@ -15,6 +16,7 @@ export interface Health {
   'members'?: readonly (_clusteros_v1_Member)[];
   'operations'?: readonly (_clusteros_v1_Operation)[];
   'problems'?: readonly (_clusteros_v1_Problem)[];
+  'losses'?: readonly (_clusteros_v1_Loss)[];
 }
 
 export interface Health__Output {
@@ -25,4 +27,5 @@ export interface Health__Output {
   'members': (_clusteros_v1_Member__Output)[];
   'operations': (_clusteros_v1_Operation__Output)[];
   'problems': (_clusteros_v1_Problem__Output)[];
+  'losses': (_clusteros_v1_Loss__Output)[];
 }

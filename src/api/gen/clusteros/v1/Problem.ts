@@ -1,5 +1,7 @@
 // Original file: proto/clusteros/v1/health.proto
 
+import type { Severity as _clusteros_v1_Severity, Severity__Output as _clusteros_v1_Severity__Output } from '../../clusteros/v1/Severity.ts';
+import type { Problem as _clusteros_v1_Problem, Problem__Output as _clusteros_v1_Problem__Output } from '../../clusteros/v1/Problem.ts';
 
 export interface Problem {
   'code'?: (string);
@@ -9,6 +11,13 @@ export interface Problem {
   'state'?: (string);
   'text'?: (string);
   'fix'?: (string);
+  'severity'?: (_clusteros_v1_Severity);
+  'reporter'?: (string);
+  'service'?: (string);
+  'role'?: (string);
+  'step'?: (string);
+  'consequences'?: readonly (string)[];
+  'explains'?: readonly (_clusteros_v1_Problem)[];
 }
 
 export interface Problem__Output {
@@ -19,4 +28,11 @@ export interface Problem__Output {
   'state': (string);
   'text': (string);
   'fix': (string);
+  'severity': (_clusteros_v1_Severity__Output);
+  'reporter': (string);
+  'service': (string);
+  'role': (string);
+  'step': (string);
+  'consequences': (string)[];
+  'explains': (_clusteros_v1_Problem__Output)[];
 }

@@ -2,7 +2,9 @@
 
 
 export interface TestNotificationRequest {
+  'heartbeat'?: (boolean);
 }
 
 export interface TestNotificationRequest__Output {
+  'heartbeat': (boolean);
 }

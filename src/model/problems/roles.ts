@@ -1,0 +1,91 @@
+// The problems that any role can have.
+import { homeOutage, leaderless, recoveryMs, retryMs } from './causes.ts';
+import type { Entries } from './entry.ts';
+
+export const roles = {
+  'role-starting': {
+    severity: 'warning',
+    text: '{detail}',
+    fix: 'if it does not get further, run "clusterctl service show {service}"',
+    state: 'stuck',
+    afterMs: 15 * 60_000,
+    explainedByAny: [...homeOutage, 'slurm-down', 'k3s-down', ...leaderless],
+  },
+  unexpected: {
+    severity: 'error',
+    text: '{cause}',
+    afterMs: retryMs,
+    explainedByAny: [...homeOutage, ...leaderless],
+  },
+  'from-newer-agent': {
+    severity: 'warning',
+    text: '{code} ({args})',
+    fix: 'this member\'s agent is newer, so run "clusterctl status" there',
+  },
+  'unit-failed': { severity: 'error', text: '{cause}', afterMs: retryMs },
+  'systemd-slow': {
+    severity: 'error',
+    text: 'systemd does not answer about {unit}',
+    fix: 'check whether the machine is overloaded',
+    afterMs: recoveryMs,
+  },
+  restarting: {
+    severity: 'error',
+    text: 'the agent had to {action} several times, and now waits between attempts',
+    fix: 'see {place}',
+  },
+  'role-moved': { severity: 'progress', text: '{role} has moved to another node' },
+  'stale-token': {
+    severity: 'error',
+    text: 'rejected an outdated {service} {role} role assignment: its token is {token}, but this node has already used token {newest}',
+  },
+  'fencing-damaged': {
+    severity: 'error',
+    text: '{file} is damaged, so outdated role assignments cannot be detected',
+    fix: 'check which roles this node has ("clusterctl members"), then delete the file',
+  },
+  'program-missing': {
+    severity: 'error',
+    text: '{program} is not installed',
+    fix: 'run "apt-get install {packages} --no-remove"',
+  },
+  'agent-restart-needed': {
+    severity: 'notice',
+    text: '{software} was installed after the agent started',
+    fix: 'run "systemctl restart node-agent"',
+  },
+  'settings-unreadable': {
+    severity: 'error',
+    text: 'the {what} were written by a newer version of ClusterOS',
+    fix: 'upgrade ClusterOS on this member',
+  },
+  'cannot-check': {
+    severity: 'warning',
+    text: 'cannot check {what}: {cause}',
+    fix: 'run this command as root',
+  },
+  'task-interrupted': { severity: 'refusal', text: 'it was interrupted', fix: 'run the command again' },
+  'request-busy': {
+    severity: 'refusal',
+    text: 'another request of yours is still running',
+    fix: 'try again in a moment',
+  },
+  'too-many-questions': {
+    severity: 'refusal',
+    text: 'too many reports were requested',
+    fix: 'try again later',
+  },
+  'agent-starting': { severity: 'refusal', text: 'the agent has just started', fix: 'try again in a moment' },
+  'unsafe-link': {
+    severity: 'error',
+    text: '{path} is a symbolic link that another account can change',
+    fix: 'remove the link',
+  },
+  'not-a-file': { severity: 'error', text: '{path} is not a regular file', fix: 'remove it' },
+  'mount-silent': {
+    severity: 'error',
+    text: '{folder} does not respond',
+    fix: 'check its disk or server, or unmount it',
+  },
+  'ledger-damaged': { severity: 'error', text: '{file} is damaged', fix: 'delete it' },
+} as const satisfies Entries;
