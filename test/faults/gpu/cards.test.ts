@@ -148,10 +148,10 @@ test("an operator's gres.conf is used, and one that cannot work is reported", as
     'NodeName=node-b Name=gpu Type=mine File=/dev/nvidia[0-1]\nNodeName=other Name=gpu File=/dev/x\n',
   );
   await untilGres(b, 'gpu:mine:2');
-  const pid = await exec(b, 'pgrep -x slurmd');
+  const pid = await exec(b, 'pgrep -x "slurmd(-wlm)?"');
   assert.equal(await given('--gres=gpu:mine:2'), 'node-b 0,1');
   await untilSettled(lab);
-  assert.equal(await exec(b, 'pgrep -x slurmd'), pid);
+  assert.equal(await exec(b, 'pgrep -x "slurmd(-wlm)?"'), pid);
   b.writeFile('/etc/slurm/gres.conf', 'Name=gpu Typo=mine File=/dev/nvidia0\n');
   await untilStatus(a, /slurm +failing +node-b: .*gres\.conf/);
   await exec(b, 'rm /etc/slurm/gres.conf');

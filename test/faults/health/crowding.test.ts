@@ -109,7 +109,7 @@ step(
     );
     await exec(a, asUser(`sbatch --mem=10 -w ${worker.name} -o /dev/null --wrap true`));
     await untilOutput(worker, 'pgrep -f "^cat /run/slow"', /\d/);
-    await exec(worker, 'pkill -KILL -x slurmd; rm /usr/sbin/date; echo >/run/slow');
+    await exec(worker, 'pkill -KILL -x "slurmd(-wlm)?"; rm /usr/sbin/date; echo >/run/slow');
     await untilOutput(a, 'squeue -h', /^$/);
     assert.doesNotMatch(controller.readFile('/var/log/slurm/slurmctld.log'), /Resending TERMINATE_JOB/);
     await untilOutput(a, 'sacct -anX -o state | tail -n 1', /COMPLETED/);

@@ -21,7 +21,7 @@ after(() => lab?.stop());
 /** Each daemon with the arguments of pgrep(1) that find it. */
 const daemons = {
   munged: '--exact munged',
-  slurmd: '--exact slurmd',
+  slurmd: '--exact "slurmd(-wlm)?"',
   slurmdbd: '--exact slurmdbd',
   MariaDB: '--exact mariadbd',
 };

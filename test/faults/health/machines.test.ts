@@ -151,7 +151,7 @@ test("a Python multiprocessing job survives its user's logout", async () => {
 
 test('a huge log does not stop a daemon from starting, and is cut down', async () => {
   const log = '/var/log/slurm/slurmd.log';
-  await exec(worker, `truncate --size=600M ${log}; echo the end >>${log}; pkill -KILL -x slurmd`);
+  await exec(worker, `truncate --size=600M ${log}; echo the end >>${log}; pkill -KILL -x "slurmd(-wlm)?"`);
   await untilOutput(worker, `tail -c 9999 ${log}.end`, /the end/);
   assert.ok(Number(await exec(worker, `stat -c %s ${log}`)) < 2 ** 20);
   await untilSettled(lab);

@@ -78,7 +78,7 @@ step("doctor says that Debian's SLURM lacks the patches, until it is replaced", 
 
 step('too long a message to slurmstepd ends only the connection of that step', async () => {
   const [victim, bystander] = [await startEcho('to-stepd'), await startEcho('bystander')];
-  const slurmd = await exec(worker, 'pgrep --exact slurmd');
+  const slurmd = await exec(worker, 'pgrep --exact "slurmd(-wlm)?"');
   await announceLongMessage(login, victim.srun, stdin);
   await untilOutput(
     worker,
@@ -88,7 +88,7 @@ step('too long a message to slurmstepd ends only the connection of that step', a
   await untilOutput(worker, `ss -Htnp state established | grep -c pid=${victim.stepd},`, /^0$/m);
   await exec(worker, `kill -0 ${victim.stepd}`);
   await bystander.echo('unharmed');
-  assert.equal(await exec(worker, 'pgrep --exact slurmd'), slurmd);
+  assert.equal(await exec(worker, 'pgrep --exact "slurmd(-wlm)?"'), slurmd);
   await exec(login, `scancel ${victim.job} ${bystander.job}`);
 });
 
