@@ -12,7 +12,12 @@ export async function attempt(host: Host, script: string): Promise<{ exitCode: n
 }
 
 /** Waits until the output of a script matches, and resolves with that output. */
-export async function untilOutput(host: Host, script: string, pattern: RegExp): Promise<string> {
+export async function untilOutput(
+  host: Host,
+  script: string,
+  pattern: RegExp,
+  timeoutMs = 180_000,
+): Promise<string> {
   let text = '';
   const matches = async () => {
     ({ text } = await attempt(host, script));
@@ -20,7 +25,7 @@ export async function untilOutput(host: Host, script: string, pattern: RegExp): 
   };
   await waitFor(matches, {
     what: `"${script}" to print ${pattern}`,
-    timeoutMs: 180_000,
+    timeoutMs,
     explain: () => text,
   });
   return text;

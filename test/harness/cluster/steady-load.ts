@@ -64,7 +64,8 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
     login,
     `touch ${folder}/end; while systemctl is-active --quiet submit write; do sleep 0.2; done`,
   );
-  await untilOutput(login, 'squeue -h; echo end', /^end/);
+  // SLURM needs two minutes to notice a launch that a stopping slurmctld has not sent, and holds the requeued job for two more.
+  await untilOutput(login, 'squeue -h; echo end', /^end/, 480_000);
   await waitForHealthy(login);
   const acknowledged = (await linesOf([login], `${folder}/acknowledged`)).sort();
   const ran = await linesOf(lab.hosts, `${folder}/ran`);
