@@ -140,9 +140,11 @@ step('a user cannot attach to the programs that run with her UID outside her lim
   ]) {
     await root(`cp /usr/bin/${program} /opt; mv /usr/bin/${program} /root`);
     const wait = `echo $$ >/tmp/${program}.pid; while [ -s /tmp/${program}.pid ]; do sleep 0.2; done`;
+    // Root's own rm runs only if the Epilog is faster than slurmstepd at removing the job's namespace.
+    const isHers = `[ "$1 $2" = '${options}' ] && [ "\${3#/var/spool/}" = "$3" ]`;
     host.writeFile(
       `/usr/bin/${program}`,
-      `#!/bin/sh\nif [ "$1 $2" = '${options}' ]; then ${wait}; fi\nexec /opt/${program} "$@"\n`,
+      `#!/bin/sh\nif ${isHers}; then ${wait}; fi\nexec /opt/${program} "$@"\n`,
       { mode: 0o755 },
     );
   }
