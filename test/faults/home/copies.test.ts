@@ -82,11 +82,13 @@ step('a stale copy does not serve, and catches up at a new address', async () =>
     `sed -i 's/^bind:.*/bind: ${b.ip}:7443/' /etc/clusteros/node.yaml; systemctl restart node-agent`,
   );
   await untilStatus(c, /wait while node-a is off, because it has the only current copy/);
-  assert.match(await asRoot(b, 'cat /proc/drbd'), /ro:Secondary/);
+  // Status can say so before node-b has attached its copy.
+  await untilOutput(b, 'cat /proc/drbd', /cs:WFConnection/);
   assert.match(
     (await attempt(c, 'clusterctl member remove node-a --yes')).text,
     /node-a has the only current copy/,
   );
+  assert.match(await asRoot(b, 'cat /proc/drbd'), /ro:Secondary/);
   await boot(lab, a);
   await waitForHealthy(c);
   assert.equal(await atHome(b, 'cat note'), 'newest\n');
