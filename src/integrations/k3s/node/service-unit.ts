@@ -40,9 +40,13 @@ export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
   return isQueued || (await isUp());
 }
 
+/** systemd's ID of the last start of k3s; empty if there was none. */
+export const invocationOf = (host: Host, kind: Kind): Promise<string> =>
+  propertyOf(host, kind, 'InvocationID');
+
 /** The k3s log since the last start, newest line last; empty when there is no log. */
 export async function logOf(host: Host, kind: Kind): Promise<string> {
-  const invocation = await propertyOf(host, kind, 'InvocationID');
+  const invocation = await invocationOf(host, kind);
   if (invocation === '') return '';
   const asked = [`_SYSTEMD_INVOCATION_ID=${invocation}`, `--lines=${logTailLines}`, '--output=cat'];
   const { stdout } = await host.run('journalctl', [...asked, '--quiet', '--no-pager'], {
@@ -218,25 +222,28 @@ async function commanded(
   });
 }
 
-/** Resolves with the last line that matches `pattern` among those that the running k3s has logged within `withinS`, or at all. */
+/**
+ * Resolves with the last line that matches `pattern` among those that one run of k3s has logged within `withinS`, or at all.
+ * @throws ServiceError if the search fails
+ */
 export async function searchLog(
   host: Host,
-  kind: Kind,
-  pattern: string,
+  invocation: string,
+  pattern: RegExp,
   withinS?: number,
 ): Promise<string | undefined> {
-  const invocation = await propertyOf(host, kind, 'InvocationID');
-  if (invocation === '') return undefined;
   const period = withinS === undefined ? [] : [`--since=-${withinS}s`];
   const search = [
     `_SYSTEMD_INVOCATION_ID=${invocation}`,
-    `--grep=${pattern}`,
+    `--grep=${pattern.source}`,
     ...period,
     '--lines=1',
     '--output=cat',
   ];
-  const { stdout } = await host.run('journalctl', [...search, '--quiet', '--no-pager'], {
+  const stdout = await runChecked(host, 'journalctl', [...search, '--quiet', '--no-pager'], {
     timeoutMs: commandTimeoutMs,
+    // Exit code 1: no line matches.
+    accepted: [0, 1],
   });
-  return stdout.split('\n').findLast(line => new RegExp(pattern).test(line));
+  return stdout.split('\n').findLast(line => pattern.test(line));
 }

@@ -307,7 +307,7 @@ test('network policies that do not load are a warning', async () => {
   const node = bench.node('atlas');
   node.machine.host.put(
     logOf('server'),
-    'level=warning msg="Skipping network policy controller start, ipset unavailable"\n',
+    'time="2026-12-20T03:13:51Z" level=warning msg="Skipping network policy controller start, ipset unavailable"\n',
   );
   await bench.until(() => faultOf(bench.report(node, 'server')) === 'policies-off', 'the warning');
   assert.equal(bench.report(node, 'server')?.state, 'ready');
