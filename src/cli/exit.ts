@@ -126,6 +126,7 @@ function isSetUp(): boolean {
   try {
     return statSync(defaultKeyFile, { throwIfNoEntry: false }) !== undefined;
   } catch {
+    // This user may not look into the folder, so somebody has created it.
     return true;
   }
 }

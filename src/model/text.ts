@@ -48,10 +48,14 @@ export function tallyText(words: readonly string[]): string {
 }
 
 /** Formats a list of names, shortening it if necessary: `atlas, borea and ceres`, `atlas, borea, ceres and 2 more`. */
-export function listed(names: readonly string[]): string {
+export function listed(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
   if (names.length > namesShownMax) return someOf(names);
-  return names.join(', ').replace(/, ([^,]*)$/, ' and $1');
+  return allListed(names, conjunction);
 }
+
+/** Like {@link listed}, but never leaves anything out. */
+export const allListed = (names: readonly string[], conjunction: 'and' | 'or' = 'and'): string =>
+  names.join(', ').replace(/, ([^,]*)$/, ` ${conjunction} $1`);
 
 /** Joins the first `shownMax` texts, and counts the others: `a, b and 2 more`, `a; b; and 2 more`. */
 export function someOf(

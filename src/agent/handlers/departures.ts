@@ -9,6 +9,7 @@ import { nodeNameFrom } from '../../model/state/command.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { countText } from '../../model/text.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
+import { leavesSingleVoter } from '../../model/voters.ts';
 import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
 import { removeMember } from '../../operations/remove-member.ts';
 import { renameMember as renaming } from '../../operations/rename-member.ts';
@@ -28,11 +29,10 @@ function kubernetesEffects(view: ClusterView, node: ViewNode): readonly string[]
   }
 }
 
-/** A cluster never has two voters, so one of the last two machines has the only vote. */
 function votersEffects({ nodes }: ClusterView, leaving: ViewNode): readonly string[] {
   const voters = nodes.filter(({ standing }) => standing === 'voter');
   const others = nodes.filter(each => each !== leaving && !isLaptop(each));
-  return voters.length >= 3 && others.length < 3 ? [problemText('single-voter')] : [];
+  return leavesSingleVoter(voters.length, others.length) ? [problemText('single-voter')] : [];
 }
 
 export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) => {

@@ -18,7 +18,7 @@ import {
   stateOf,
   textsOf,
 } from '../../model/problems/words.ts';
-import { countText, listed, someOf, spanText } from '../../model/text.ts';
+import { allListed, countText, listed, someOf, spanText } from '../../model/text.ts';
 
 /** One agent's answers. */
 export interface Answers {
@@ -171,15 +171,10 @@ function lossesText(losses: readonly Loss[]): string | undefined {
   const spare = sorted.filter(({ stops }) => stops.length === 0);
   const needed = sorted.filter(({ stops }) => stops.length > 0);
   if (needed.length === 0) return spare.length === 0 ? undefined : 'the cluster can lose any one machine';
-  const texts = [
-    ...Map.groupBy(needed, ({ stops }) => stops.join(', ').replace(/, ([^,]*)$/, ' and $1')),
-  ].map(([stops, same]) => `losing ${namesOf(same).join(' or ')} would stop ${stops}`);
-  return [
-    ...(spare.length === 0
-      ? []
-      : [`the cluster can lose ${listed(namesOf(spare)).replace(/ and (?!\d+ more)/, ' or ')}`]),
-    ...texts,
-  ].join('; ');
+  const texts = spare.length === 0 ? [] : [`the cluster can lose ${listed(namesOf(spare), 'or')}`];
+  for (const [stopped, same] of Map.groupBy(needed, ({ stops }) => allListed(stops)))
+    texts.push(`losing ${namesOf(same).join(' or ')} would stop ${stopped}`);
+  return texts.join('; ');
 }
 
 const upgradeText = ({ upgrade }: ClusterStatus__Output) =>

@@ -1,4 +1,5 @@
 // Lists what is wrong in one agent's view of the cluster. Pure.
+import { quorumOf } from '../../election/quorum.ts';
 import type { Services } from '../../model/availability.ts';
 import { hasQuorum, isHere, reasonsOf } from '../../model/drains.ts';
 import type { OperationView } from '../../model/operations.ts';
@@ -87,7 +88,7 @@ function leaderProblems(observations: Observations): readonly Problem[] {
   const counts = {
     voters: voters.length,
     answering: voters.length - missing.length,
-    quorum: Math.floor(voters.length / 2) + 1,
+    quorum: quorumOf(voters.length),
   };
   const isLed = view.nodes.some(each => each.id === leader && isHere(each));
   const ofLeader = isLed ? [] : [newProblem('no-leader')];

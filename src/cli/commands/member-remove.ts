@@ -1,6 +1,7 @@
 // `clusterctl member remove`: starts the permanent removal of a member, and follows it.
 
 import { problemText } from '../../model/problems/catalogue.ts';
+import { leavesSingleVoter } from '../../model/voters.ts';
 import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
@@ -56,7 +57,7 @@ async function remove(
   const others = members.filter(each => each.admitted && each.id !== id && each.tags.kind !== 'laptop');
   const what = [
     `This will permanently remove ${name} (ID: ${id}, state: ${state}).`,
-    voters >= 3 && others.length < 3 && `It will ${problemText('single-voter')}.`,
+    leavesSingleVoter(voters, others.length) && `It will ${problemText('single-voter')}.`,
     ['voter', 'leader'].includes(role) &&
       'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&

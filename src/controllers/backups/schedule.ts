@@ -59,7 +59,7 @@ function coarseAgeText(ms: number): string {
   return hours < 1 ? 'less than an hour' : hours < 72 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
 }
 
-/** Describes the latest backup and the latest check. The reason is empty if all is well. */
+/** Describes the latest backup and the latest check. */
 export function summaryOf(view: ClusterView): {
   readonly problems: readonly Problem[];
   readonly detail: string;

@@ -52,9 +52,9 @@ const restMs = 60_000;
 const stepsMax = 30;
 /** How long a member gets no copy after its last one was given up as broken. */
 const brokenMs = 24 * 3_600_000;
-/** Has the cluster and the version of the storage on which this machine has last acted since it booted. */
 /** After these failures, a device that is open still has its data, and must still follow the log. */
 const keepData: readonly (ProblemCode | undefined)[] = ['copy-no-room', 'copy-deleted', 'volume-shut-down'];
+/** Has the cluster and the version of the storage on which this machine has last acted since it booted. */
 const versionFile = `${runFolder}/version`;
 
 export class CopyRole implements RoleGroup {

@@ -111,11 +111,18 @@ export class Mover {
   }
 
   async #announce({ self }: ClusterView, source: string, { conflicts, keptIn, skipped }: OutputOf<'move'>) {
-    const both =
-      conflicts === 0 ? '' : ` ${conflicts} files had another version, which is now NAME.conflict-N.`;
-    const left = skipped.map(({ area, entries, cause }) => `${entries} in ${area} (${cause})`).join(', ');
-    const args = { member: self.name, conflicts: both && `.${both.slice(0, -1)}`, folder: keptIn };
-    const message = `${left === '' ? problemText('files-moved', args) : problemText('files-partly-moved', { ...args, entries: left })}.`;
+    const entries = skipped.map(({ area, entries, cause }) => `${entries} in ${area} (${cause})`).join(', ');
+    const args = {
+      member: self.name,
+      conflicts:
+        conflicts === 0 ? '' : `. ${conflicts} files had another version, which is now NAME.conflict-N`,
+      folder: keptIn,
+    };
+    const text =
+      entries === ''
+        ? problemText('files-moved', args)
+        : problemText('files-partly-moved', { ...args, entries });
+    const message = `${text}.`;
     await this.#parts.record([
       { key: `moved ${self.name} ${source}`, event: 'home.moved', message, fields: {} },
     ]);

@@ -39,43 +39,35 @@ const settings: SettingsValidator = {
       heartbeat = false,
       format = webhook ? formatOf(new URL(webhook)) : 'off',
     } = after;
-    const pings =
-      heartbeat &&
-      `ping ${hostOf(heartbeatUrl ?? secretText(view, heartbeatSecret))} while the cluster has a leader`;
-    const sends =
-      format !== 'off' &&
-      `send notifications to ${hostOf(webhook ?? secretText(view, secretName))} as ${format}`;
+    const sends = format !== 'off';
+    const newWebhook = sends ? (webhook ?? secretText(view, secretName)) : '';
+    const newHeartbeat = heartbeat ? (heartbeatUrl ?? secretText(view, heartbeatSecret)) : '';
     const parts = [
       {
         name: secretName,
         what: 'webhook',
-        given: webhook,
-        change: sends,
-        otherwise: 'send no notifications',
+        address: newWebhook,
         isSame: format === formatIn(view),
+        effect: sends ? `send notifications to ${hostOf(newWebhook)} as ${format}` : 'send no notifications',
       },
       {
         name: heartbeatSecret,
         what: 'heartbeat',
-        given: heartbeatUrl,
-        change: pings,
-        otherwise: 'send no heartbeat',
+        address: newHeartbeat,
         isSame: heartbeat === hasHeartbeat(view),
+        effect: heartbeat
+          ? `ping ${hostOf(newHeartbeat)} while the cluster has a leader`
+          : 'send no heartbeat',
       },
-    ].map(part => {
-      const before = secretText(view, part.name);
-      return { ...part, before, address: part.change ? (part.given ?? before) : '' };
-    });
-    const replaced = parts.filter(({ address, before }) => address !== before);
+    ];
+    const replaced = parts.filter(({ name, address }) => address !== secretText(view, name));
     return {
       settings: { format, ...(heartbeat && { heartbeat }) },
       secrets: Object.fromEntries(replaced.map(({ name, address }) => [name, address])),
       disruptions: replaced
         .filter(({ address }) => address === '')
         .map(({ what }) => `forget the address of the ${what}`),
-      changes: parts
-        .filter(each => !each.isSame || replaced.includes(each))
-        .map(each => each.change || each.otherwise),
+      changes: parts.filter(each => !each.isSame || replaced.includes(each)).map(({ effect }) => effect),
     };
   },
 };

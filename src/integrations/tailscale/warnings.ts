@@ -5,7 +5,6 @@ import { catalogue, newProblem, wordsOf } from '../../model/problems/catalogue.t
 import type { EnrolmentVerdict } from './enrolment.ts';
 import { type Device, nameOf, type Prefs, type Status } from './schemas.ts';
 
-/** What is wrong, and what to do about it, each in one line. */
 /** A key that expires within this many days is an error, which is worth another notification. */
 const urgentDays = 7;
 

@@ -21,7 +21,7 @@ export class Troubles {
     this.#nowMs = nowMs;
   }
 
-  /** Returns the fields for the coordinator's report. @throws ServiceError if the API does not respond */
+  /** Returns the problems for the coordinator's report. @throws ServiceError if the API does not respond */
   async look(nodes: readonly KubeNode[]): Promise<readonly Problem[]> {
     const nowMs = this.#nowMs();
     if (nowMs - this.#lookedAtMs >= lookEveryMs) {

@@ -53,12 +53,7 @@ export function controllerMaintenance(parts: {
       },
     },
     { what: 'cannot check who may submit jobs', warns: 'slurm-upkeep', run: submitterWatch(counterparts) },
-    {
-      what: 'cannot check the user IDs',
-      // Skip this check if an earlier step has set `detail`. A report can describe only one problem, and the earlier steps find more urgent
-      // problems.
-      run: queueUsers.check,
-    },
+    { what: 'cannot check the user IDs', run: queueUsers.check },
     {
       what: 'lost jobs have not been resubmitted yet',
       warns: 'slurm-upkeep',
