@@ -129,10 +129,14 @@ export class Alerts {
       ended,
       message: { event, text },
     });
-    const othersRemain = ended.length < Object.keys(announced).length || findings.some(isAlarm);
-    if (othersRemain) return ending('resolved', `${resolved} Other problems remain.`);
-    if (findings.every(({ severity }) => severity === 'notice'))
-      return ending('healthy', `The cluster is healthy again. ${resolved}`);
-    return ended.some(key => ageMs(`gone ${key}`) >= settleWaitMs) ? ending('resolved', resolved) : undefined;
+    const partly = ending('resolved', `${resolved} Other problems remain.`);
+    if (findings.some(isAlarm)) return partly;
+    const isLast = ended.length === Object.keys(announced).length;
+    const isSettled = findings.every(({ severity }) => severity === 'notice');
+    if (isSettled) return isLast ? ending('healthy', `The cluster is healthy again. ${resolved}`) : partly;
+    // Machines that are still starting will soon show whether the other problems have ended too.
+    const hasWaited = ended.some(key => ageMs(`gone ${key}`) >= settleWaitMs);
+    if (!hasWaited) return undefined;
+    return isLast ? ending('resolved', resolved) : partly;
   }
 }

@@ -29,7 +29,9 @@ function planned(title: string, work: () => Promise<unknown>, expected: readonly
     });
     t.diagnostic(summary);
     const messages = await takeMessages(c);
-    assert.deepEqual({ alarms, messages }, { alarms: expected, messages: [] });
+    // It is chance whether a poll sees a drain before or after the work has left.
+    const seen = [...new Set(alarms.map(each => each.replace(' is draining: ', ' is drained: ')))];
+    assert.deepEqual({ alarms: seen, messages }, { alarms: expected, messages: [] });
   });
 }
 

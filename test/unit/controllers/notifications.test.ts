@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
 import { Speaker } from '../../../src/controllers/notifications/speaker.ts';
 import { hasQuorum } from '../../../src/model/drains.ts';
 import type { Problem } from '../../../src/model/problems/catalogue.ts';
 import { newProblem } from '../../../src/model/problems/catalogue.ts';
+import { observed } from '../../../src/model/problems/finding.ts';
 import type { SavedRecord } from '../../../src/model/state/cluster-state.ts';
 import { Scene } from '../agent/health/scene.ts';
 import { MemoryHost } from '../host/memory-host.ts';
@@ -100,6 +102,23 @@ test('a machine that returns is announced although another problem lasts, and no
   );
   set('alive', 'e');
   assert.deepEqual(heads(await run(3)), ['a healthy']);
+});
+
+test('the end of an outage is one message, although a machine is slow to report', () => {
+  const announced = { ':voters:quorum-lost': 'no leader', 'a:home:home-down': 'programs wait' };
+  const silent = observed(newProblem('no-reports', { member: 'a' }));
+  const findings = [{ ...silent, severity: 'progress', cause: undefined }] as const;
+  const eventsAt = (alerts: Alerts, minutes: readonly number[], hasReported = false) =>
+    minutes.map(
+      each =>
+        alerts.next({ findings: hasReported ? [] : findings, announced, nowMs: each * 60_000 })?.message
+          .event,
+    );
+  const alerts = new Alerts();
+  assert.deepEqual(eventsAt(alerts, [0, 2]), [undefined, undefined]);
+  assert.deepEqual(eventsAt(alerts, [3, 5], true), [undefined, 'healthy']);
+  // A machine that never reports does not hold back the good news for ever.
+  assert.deepEqual(eventsAt(new Alerts(), [0, 11]), [undefined, 'resolved']);
 });
 
 test('many machines that die together are all named, and a mild problem does not hide a worse one', async () => {
