@@ -41,7 +41,8 @@ export async function placesToReown(
   name: string,
 ): Promise<readonly Place[]> {
   const chosen: Place[] = [];
-  for (const place of places.filter(({ effect }) => effect === 'keep'))
+  // Nobody can answer for a place in which no file has been seen.
+  for (const place of places.filter(({ effect, files }) => effect === 'keep' && files > 0))
     if (await agrees(shell, `Do the ${amountText(place)} in ${placeName(place)} belong to ${name}?`))
       chosen.push(place);
   return chosen;

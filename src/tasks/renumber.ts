@@ -24,6 +24,8 @@ import { hasOwnMounts, presentMounts, run, stream, type Work } from './work.ts';
 const clusterFolders = [sharedFolder, formerFolder, copiesFolder, runFolder];
 const commonFolders = ['/tmp', '/var/tmp', '/dev/shm', '/var/crash', '/var/mail', '/var/spool'];
 const slurmFolders = ['/etc/slurm', '/run/slurm', '/var/lib/slurm', '/var/log/slurm'];
+/** It has most files of a system and few of its people's, so it is searched last. */
+const programsFolder = '/usr';
 /** Each entry of these folders is a place of its own. */
 const containers = [
   '',
@@ -75,12 +77,12 @@ function layoutOf({ name, formerHome = '', also = [] }: Pick<Renumbering, 'name'
     .filter(place => existsSync(place) && !clusterFolders.some(each => isWithin(place, each)));
   // Other machines may use a home on a file server with the old ID.
   const changing = [...new Set([...usual.filter(isLocal), ...named])];
+  const searchedLast = changing.includes('/') ? [] : [programsFolder];
+  const local = real([...folders, ...searchedLast].filter(isLocal));
   return {
     homes,
     changing,
-    others: [...new Set([...homes, '/', ...real(folders.filter(isLocal))])].filter(
-      each => !changing.includes(each),
-    ),
+    others: [...new Set([...homes, '/', ...local])].filter(each => !changing.includes(each)),
     /** The arguments of find(1) for one place. -xdev would stop at the subvolumes of btrfs. */
     search: (place: string, more: readonly string[] = []) => [
       place,
@@ -104,7 +106,7 @@ function placeOf(path: string, top: string): string {
   return isWithin(place, top) ? place : top;
 }
 
-/** Counts the files that have one of the IDs. All `changes` are for one name. */
+/** Counts the files that have one of the IDs. All `changes` are for one name. What could not be searched in time is an incomplete place. */
 export async function findOwned({
   changes,
   budgetS,
@@ -114,17 +116,16 @@ export async function findOwned({
   const census = new Census(budgetS);
   const more = [...changing, ...others];
   for (const place of changing.filter(each => !each.endsWith(itself)))
-    await census.count([...search(place, more), ...tests], () => place);
+    await census.count([...search(place, more), ...tests], place);
   for (const top of others)
-    await census.count([...search(top, more), ...tests], raw => placeOf(bytesOf(raw).toString(), top));
-  const places = [...census.amounts.keys()].slice(0, placesMax);
-  const isComplete = census.isComplete && places.length === census.amounts.size;
-  return places.map(path => ({
-    ...census.amountOf(path),
-    isComplete,
+    await census.count([...search(top, more), ...tests], top, raw => placeOf(bytesOf(raw).toString(), top));
+  const places = [...census.amounts].map(([path, amount]) => ({
+    ...amount,
     path,
     changes: changing.includes(path),
   }));
+  const rest = { files: 0, bytes: 0, isComplete: false, path: '/', changes: false };
+  return places.length > placesMax ? [...places.slice(0, placesMax), rest] : places;
 }
 
 /** Records the files, changes the ID, and then changes their owner. Repeating it completes an interrupted change. */

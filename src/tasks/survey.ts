@@ -14,14 +14,18 @@ export class Census {
   readonly amounts = new Map<string, Amount>();
   readonly #linked = new Set<string>();
   readonly #endMs: number;
-  isComplete = true;
 
   constructor(budgetS: number) {
     this.#endMs = performance.now() + 1000 * budgetS;
   }
 
-  /** @param search the arguments of find(1) @param keyOf gets the raw path */
-  async count(search: readonly string[], keyOf: (path: string) => string): Promise<void> {
+  /**
+   * A search that is cut off marks the amounts that it has added to as incomplete, and that of `ownKey`, even if it has found nothing.
+   * @param search the arguments of find(1)
+   * @param keyOf gets the raw path
+   */
+  async count(search: readonly string[], ownKey: string, keyOf = (_path: string) => ownKey): Promise<void> {
+    const keys = new Set([ownKey]);
     const exitCode = await stream(['find', ...search, '-printf', '%y %n %D:%i %b %p\\0'], {
       timeoutMs: Math.max(1, Math.round(this.#endMs - performance.now())),
       separator: '\0',
@@ -31,21 +35,21 @@ export class Census {
         if (head === '') return;
         const isCounted = this.#linked.has(inode);
         if (type !== 'd' && links !== '1') this.#linked.add(inode);
-        const sum = this.amounts.getOrInsert(keyOf(record.slice(head.length)), {
-          files: 0,
-          bytes: 0,
-          isComplete: true,
-        });
+        const key = keyOf(record.slice(head.length));
+        keys.add(key);
+        const sum = this.amounts.getOrInsert(key, this.amountOf(key));
         sum.files += 1;
         sum.bytes += isCounted ? 0 : 512 * Number(blocks);
       },
     });
     // find also fails for a file that has vanished.
-    this.isComplete &&= exitCode >= 0;
+    const wasCutOff = exitCode < 0;
+    if (wasCutOff)
+      for (const key of keys) this.amounts.set(key, { ...this.amountOf(key), isComplete: false });
   }
 
   amountOf(key: string): Amount {
-    return { files: 0, bytes: 0, ...this.amounts.get(key), isComplete: this.isComplete };
+    return this.amounts.get(key) ?? { files: 0, bytes: 0, isComplete: true };
   }
 }
 
@@ -68,9 +72,8 @@ export async function survey({
       .slice(folder.length + 1)
       .split('/', 2)
       .join('/');
-  await census.count(['-H', folder, '-mindepth', '1', ...(staysOnDisk ? ['-xdev'] : []), ...left], path =>
-    path.length > pathBytesMax ? areaOf(path) : '',
-  );
+  const search = ['-H', folder, '-mindepth', '1', ...(staysOnDisk ? ['-xdev'] : []), ...left];
+  await census.count(search, '', path => (path.length > pathBytesMax ? areaOf(path) : ''));
   const areas = [...census.amounts.keys()].filter(key => key !== '').slice(0, areasMax);
   return {
     ...census.amountOf(''),
