@@ -137,10 +137,8 @@ function standbyProblem(view: ClusterView, { volume, device }: ReplicaState): Pr
   if (!isHere(standby)) return newProblem('one-copy', { member, why: 'is offline' });
   if (device?.syncedPercent !== undefined)
     return newProblem('copy-syncing', { member, percent: device.syncedPercent });
-  return newProblem('one-copy', {
-    member,
-    why: isStandbyExcused(view) ? 'is drained' : 'is not connected yet',
-  });
+  if (isStandbyExcused(view)) return newProblem('one-copy', { member, why: 'is drained' });
+  return newProblem('copy-connecting', { member });
 }
 
 /** A single machine is not unhealthy for having one copy. */

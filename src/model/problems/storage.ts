@@ -1,14 +1,26 @@
 // The problems of the two copies of the replicated shared folders. The text of an obstacle continues the name of its member.
-import { away, leaderless, planned, retryMs } from './causes.ts';
+import { away, leaderless, planned, recoveryMs, retryMs } from './causes.ts';
 import type { Entries } from './entry.ts';
+
+/** What else can be the reason for a single copy. */
+const singleCopyCauses = {
+  explainedBy: [...away, 'copy-offline', 'copy-lost', 'copy-no-room', 'copy-deleted', 'disk-not-mounted'],
+  explainedByAny: ['storage-moving', 'storage-preparing', ...leaderless],
+} as const;
 
 export const storage = {
   'one-copy': {
     severity: 'warning',
     text: 'the shared folders have only one current copy: {member} {why}',
     afterMs: retryMs,
-    explainedBy: [...away, 'copy-offline', 'copy-lost', 'copy-no-room', 'copy-deleted', 'disk-not-mounted'],
-    explainedByAny: ['storage-moving', 'storage-preparing', ...leaderless],
+    ...singleCopyCauses,
+  },
+  'copy-connecting': {
+    severity: 'warning',
+    text: 'the shared folders have only one current copy: {member} is not connected yet',
+    fix: 'see "journalctl --dmesg" on {member}',
+    afterMs: recoveryMs,
+    ...singleCopyCauses,
   },
   'copy-syncing': {
     severity: 'warning',

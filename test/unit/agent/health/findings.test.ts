@@ -202,6 +202,12 @@ test('a new copy is progress as long as it gets further', () => {
   assert.deepEqual([1, 2, 3, 3].map(verdictAt), ['settling', 'settling', 'settling', 'degraded']);
 });
 
+test('a new standby has two minutes to connect', () => {
+  const scene = new Scene('a', 'b', 'c');
+  scene.report('a', 'home', 'file-server', { problems: [newProblem('copy-connecting', { member: 'b' })] });
+  assert.deepEqual([scene.after(60).verdict, scene.after(90).verdict], ['settling', 'degraded']);
+});
+
 test('a lasting warning does not make the next start of its role look stuck', () => {
   const scene = new Scene('a', 'b', 'c');
   const problems = [newProblem('limits-off')];
