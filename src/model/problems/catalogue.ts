@@ -102,7 +102,9 @@ export function sentenceOf(problem: Problem): string {
 /** The fix as a sentence of its own; empty if there is nothing to do. A name at its start keeps its case. */
 export function hintOf({ code, args }: Problem): string {
   const { fix } = catalogue[code];
-  return fix === undefined ? '' : `${render(fix.charAt(0).toUpperCase() + fix.slice(1), args)}.`;
+  if (fix === undefined) return '';
+  const text = render(fix, args);
+  return fix.startsWith('{member}') ? `${text}.` : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 /** The sentence of a problem that nobody needs to keep, such as the answer to a request. */

@@ -122,7 +122,7 @@ step(
 
 step('AllowUsers is named, with the fix', async () => {
   const { a, c } = world;
-  await untilStatus(a, /node-c: sshd refuses ada: add ada to AllowUsers/);
+  await untilStatus(a, /node-c: sshd refuses ada$.*did not pass\. Add ada to AllowUsers/ms);
   const { exitCode, text } = await attempt(a, 'clusterctl user add eve --ssh-key /root/ada.pub');
   assert.equal(exitCode, 6);
   assert.match(text, /add eve to AllowUsers/);
