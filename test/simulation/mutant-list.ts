@@ -456,7 +456,20 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       name: 'storage: the server goes on alone without asking the log',
       caughtBy: 'S92',
       saying: 'I24',
-      from: 'if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(replica, false);',
+      from: 'if (!isRecorded) await this.#confirm(replica, false);',
+      to: '',
+    },
+    {
+      name: 'storage: the server suspends its device in order to leave the standby',
+      caughtBy: 'S98',
+      from: 'await replica.resource.unfence();',
+      to: '',
+    },
+    {
+      name: 'storage: a standby becomes current on a connection without fencing',
+      caughtBy: 'S98',
+      saying: 'I25',
+      from: ' && !note?.isUnfenced',
       to: '',
     },
     {

@@ -1,5 +1,6 @@
 // Scenarios in which the copies of the shared folders meet faults. storage-world.ts checks I24, I25 and I27 at each write.
 import assert from 'node:assert/strict';
+import { drainMember, resumeMember } from '../../src/agent/handlers/availability.ts';
 import { compareCopies, useCopy } from '../../src/agent/handlers/home-copies.ts';
 import { replacedAfterMs } from '../../src/model/placement.ts';
 import type { Machine } from './machine.ts';
@@ -293,4 +294,39 @@ scenario('S97: an interrupted comparison goes on, and does not count as finished
     await trial.finish();
   }
   return world;
+});
+
+scenario('S98: a server that leaves its standby holds no write back, and is fenced again', 2, async seed => {
+  const trial = new Trial(seed, 2);
+  const { world } = trial;
+  world.bootAll();
+  await trial.untilServed(5 * minuteMs);
+  const voter = world.leader() ?? assert.fail();
+  const [other = assert.fail()] = world.others(voter);
+  const host = trial.hostOf(other);
+  const drain = { member: voter.name, reason: 'fans', requeue: false, requeueAfterMs: 0 };
+  trial.onStep = () => {
+    if (host.device?.isSuspended) world.fail('the server has suspended its device');
+  };
+  // This leaves the same state as an agent that dies just before the command.
+  let refusesToDisconnect = false;
+  const drbdsetup = host.programs.get('drbdsetup') ?? assert.fail();
+  host.programs.set('drbdsetup', (args, ...rest) =>
+    refusesToDisconnect && args[0] === 'disconnect' ? { exitCode: 1 } : drbdsetup(args, ...rest),
+  );
+  for (const isInterrupted of [false, true]) {
+    await trial.untilServer(voter, 5 * minuteMs);
+    await world.run(minuteMs);
+    refusesToDisconnect = isInterrupted;
+    await trial.request(voter, admin => drainMember(admin, drain));
+    await world.runUntil(() => host.isServing && !host.device?.isFenced, 5 * minuteMs, 'no fencing');
+    await world.run(10_000);
+    assert.equal(host.device?.peer !== undefined, isInterrupted);
+    await trial.request(voter, admin => resumeMember(admin, { member: voter.name }));
+    await world.run(10_000);
+    refusesToDisconnect = false;
+    await world.runUntil(() => trial.volume?.isStandbyCurrent === true, 5 * minuteMs, 'two current copies');
+    assert.ok(host.device?.isFenced, 'I25: the server would go on without a current standby');
+  }
+  return await trial.finish();
 });

@@ -11,7 +11,7 @@ import { Refusal } from '../../src/agent/request/refusal.ts';
 import { CopyRole } from '../../src/controllers/homes/copy-role.ts';
 import { homeRequests } from '../../src/controllers/homes/requests.ts';
 import { homeAnswerTimeoutMs } from '../../src/host/limits.ts';
-import { decideStorage, homeContinuity, isServed } from '../../src/model/placement.ts';
+import { decideStorage, homeContinuity, homeWork, isServed } from '../../src/model/placement.ts';
 import { reportText } from '../../src/model/report.ts';
 import { emptyStorage, type Storage, type Volume } from '../../src/model/state/storage.ts';
 import type { Controller } from '../../src/reconcile/controller.ts';
@@ -209,6 +209,7 @@ export class StorageWorld {
       name: 'home',
       roleGroups: [role],
       continuity: homeContinuity,
+      workLeft: homeWork,
       decide: view =>
         view.settings.home
           ? decideStorage(view)

@@ -104,8 +104,22 @@ export class CopyKeeper {
     return false;
   }
 
+  /**
+   * Ends the connection of a server that is in use. A plain disconnect would suspend the device, and DRBD 8.4 never answers an empty flush
+   * that its disk completes meanwhile (RQ_COMPLETION_SUSP in drbd_req.c). Only a reboot would free the volume then.
+   * @throws Waiting, ServiceError. The device is then suspended, as after any loss of the standby.
+   */
+  async goAlone(replica: Replica): Promise<void> {
+    try {
+      await this.#recordAlone(replica);
+      await replica.resource.unfence();
+    } finally {
+      await replica.resource.disconnect();
+    }
+  }
+
   async #run(step: CopyStep, replica: Replica, { device, stamp }: CopyFacts): Promise<void> {
-    const { host, view, volume, copy, resource, image } = replica;
+    const { host, view, volume, resource, image } = replica;
     const link = linkOf(replica);
     switch (step) {
       case 'attach':
@@ -136,11 +150,12 @@ export class CopyKeeper {
         await this.#confirm(replica, false);
         return await resource.device.promoteAlone(volume.isNew);
       case 'resume-alone':
-        // Only an operator can depose a server whose standby is stale, so an interrupted resync needs no leader.
-        if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(replica, false);
+        await this.#recordAlone(replica);
         // A handshake at this very moment would take the copies for equal.
         await resource.disconnect();
         return await resource.device.resume();
+      case 'go-alone':
+        return await this.goAlone(replica);
       case 'record-current':
         return await this.#confirm(replica, true);
       case 'record-stale':
@@ -237,6 +252,12 @@ export class CopyKeeper {
     return new ServiceError(problem);
   }
 
+  async #recordAlone(replica: Replica): Promise<void> {
+    // Only an operator can depose a server whose standby is stale, so an interrupted resync needs no leader.
+    const isRecorded = !replica.volume.isStandbyCurrent && this.#aloneCopy === replica.copy.id;
+    if (!isRecorded) await this.#confirm(replica, false);
+  }
+
   async #confirm(replica: Replica, isStandbyCurrent: boolean): Promise<void> {
     this.#aloneCopy = undefined;
     await this.#commit(replica, { kind: 'confirm', isStandbyCurrent });
@@ -269,7 +290,7 @@ async function observe(replica: Replica, hasServerFailed: boolean): Promise<Copy
     device,
     stamp: isRight ? rightStamp : 'wrong',
     hasPeer: link !== undefined,
-    hasRightPeer: link !== undefined && isDeepStrictEqual(note?.link, link),
+    hasRightPeer: link !== undefined && isDeepStrictEqual(note?.link, link) && !note?.isUnfenced,
     isExporting: await isExporting(host),
     isStandbyProven: isStandbyProven(view),
     wantsHandover: isServer && wantsHandover(view),

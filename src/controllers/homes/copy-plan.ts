@@ -12,7 +12,7 @@ export interface CopyFacts {
    * attached.
    */
   readonly stamp: 'fresh' | 'old' | 'wrong';
-  /** Whether the device was last connected to the copy that the log names, at its present address. */
+  /** Whether the device was last connected to the copy that the log names, at its present address, and has not begun to leave it. */
   readonly hasRightPeer: boolean;
   /** Whether the log names another copy, and its address is known. */
   readonly hasPeer: boolean;
@@ -42,6 +42,8 @@ export type CopyStep =
   | 'promote-alone'
   /** Records that only this copy is current, and then confirms the writes that were held back. */
   | 'resume-alone'
+  /** Records that only this copy is current, and then disconnects without holding writes back. */
+  | 'go-alone'
   | 'record-current'
   | 'record-stale'
   | 'record-formatted'
@@ -54,12 +56,15 @@ export type CopyStep =
   /** This copy lacks writes, and the other one may too. */
   | 'refuse';
 
+/** These steps need no `disconnect` before them. */
+const disconnecting: readonly (CopyStep | undefined)[] = ['step-down', 'close-failed', 'resign', 'go-alone'];
+
 /** Returns undefined if nothing is left to do. */
 export function nextCopyStep(facts: CopyFacts): CopyStep | undefined {
   const { role, device, hasRightPeer, hasPeer } = facts;
   if (!device) return 'attach';
   const step = role === 'server' ? serverStep(facts, device) : standbyStep(facts, device);
-  if (step === 'step-down' || step === 'close-failed' || step === 'resign') return step;
+  if (disconnecting.includes(step)) return step;
   if (isLinked(device) && !hasRightPeer) return 'disconnect';
   // The server connects only as primary, because DRBD never overwrites a primary.
   return step ?? (hasPeer && !isLinked(device) ? 'connect' : undefined);
@@ -94,14 +99,15 @@ function serverStep(facts: CopyFacts, device: DeviceState): CopyStep | undefined
 }
 
 function primaryStep(
-  { volume, isExporting, wantsHandover }: CopyFacts,
+  { volume, hasRightPeer, isExporting, wantsHandover }: CopyFacts,
   device: DeviceState,
 ): CopyStep | undefined {
   if (device.isSuspended) return 'resume-alone';
+  if (isLinked(device) && !hasRightPeer) return 'go-alone';
   if (volume.isNew) return 'record-formatted';
   // Only a new connection overwrites the blocks that a comparison has found to differ.
   if (isInSync(device) && !volume.isStandbyCurrent)
-    return device.outOfSyncKib > 0 ? 'disconnect' : 'record-current';
+    return device.outOfSyncKib > 0 ? 'go-alone' : 'record-current';
   if (!isInSync(device) && volume.isStandbyCurrent) return 'record-stale';
   if (wantsHandover && volume.isStandbyCurrent) return 'hand-over';
   return isExporting ? undefined : 'serve';

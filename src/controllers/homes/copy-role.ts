@@ -213,7 +213,7 @@ export class CopyRole implements RoleGroup {
       if (isServer && device?.isSuspended === false && (await hasShutDown(replica.host)))
         throw new ServiceError(newProblem('volume-shut-down', { member: view.self.name }));
       if (await this.#keeper.maintain(replica)) return true;
-      if (await grow(replica)) return true;
+      if (await grow(replica, () => this.#keeper.goAlone(replica))) return true;
       this.#failures.delete(copy.id);
       if (volume.isStandbyCurrent) this.#trouble = undefined;
     } catch (error) {

@@ -26,17 +26,13 @@ export async function needData(image: Image, { self }: ClusterView): Promise<voi
 /**
  * Reserves the space that the log asks for. The file system grows only into what the current copies have reserved. Resolves with true if
  * more steps follow.
+ * @param goAlone ends the server's connection
  * @throws ServiceError
  */
-export async function grow({
-  host,
-  view,
-  volume,
-  copy,
-  isServer,
-  resource,
-  image,
-}: Replica): Promise<boolean> {
+export async function grow(
+  { host, view, volume, copy, isServer, resource, image }: Replica,
+  goAlone: () => Promise<void>,
+): Promise<boolean> {
   await needData(image, view);
   const imageGib = await image.sizeGib();
   if (imageGib < volume.sizeGib) await needRoom(host, copy, volume.sizeGib - imageGib);
@@ -48,10 +44,10 @@ export async function grow({
   if (deviceGib < volume.sizeGib && (!volume.isStandbyCurrent || standbyGib > deviceGib)) {
     // DRBD cannot grow during a comparison or a resync. Both continue afterwards.
     if (state?.comparedPercent !== undefined) {
-      await resource.disconnect();
+      await goAlone();
       return true;
     }
-    if (state?.syncedPercent !== undefined) await resource.disconnect();
+    if (state?.syncedPercent !== undefined) await goAlone();
     await resource.device.resize(!isInSync(state) && !volume.isStandbyCurrent);
     return (await gibOf(host, resource.device.path)) > deviceGib;
   }

@@ -18,6 +18,8 @@ const note = z.object({
   wasInSync: z.boolean().optional(),
   /** Set from the start of a comparison until the log has its end, or the connection is lost. */
   isComparing: z.boolean().optional(),
+  /** Set once losing the peer may no longer suspend the device. That connection must end before the standby can be current again. */
+  isUnfenced: z.boolean().optional(),
 });
 export type Note = z.infer<typeof note>;
 
@@ -56,8 +58,14 @@ export class Resource {
   }
 
   async connect(link: Link): Promise<void> {
-    await this.remember({ link, isComparing: false });
+    await this.remember({ link, isComparing: false, isUnfenced: false });
     await this.device.connect(link);
+  }
+
+  /** Call this only once the log says that the standby is stale. */
+  async unfence(): Promise<void> {
+    await this.remember({ isUnfenced: true });
+    await this.device.unfence();
   }
 
   async disconnect(): Promise<void> {

@@ -159,6 +159,11 @@ export class Device {
     if (link && connection !== 'StandAlone') await this.#setup('disconnect', ...this.#ends(link), '--force');
   }
 
+  /** Until the next {@link connect}, the device goes on without its peer. */
+  unfence(): Promise<void> {
+    return this.#setup('disk-options', this.path, '--fencing=dont-care');
+  }
+
   promote(): Promise<void> {
     return this.#setup('primary', this.path);
   }
@@ -168,7 +173,7 @@ export class Device {
    * @param isNew set for a copy that has never been primary, and so counts as inconsistent
    */
   async promoteAlone(isNew: boolean): Promise<void> {
-    await this.#setup('disk-options', this.path, '--fencing=dont-care');
+    await this.unfence();
     await this.#setup('primary', this.path, ...(isNew ? ['--force'] : []));
   }
 

@@ -26,6 +26,24 @@ step('the standby dies, and the voter goes on', async t => {
   await waitForHealthy(a);
 });
 
+step('the voter is drained while flushes are in flight, and the new server loses none of them', async () => {
+  b.writeFile('/opt/flusher.py', readFileSync(new URL('../../harness/fixtures/flusher.py', import.meta.url)));
+  const flusher = await b.spawn(['python3', '/opt/flusher.py', '/run/stop-flushing']);
+  await waitFor(() => flusher.stdout.length > 0, { what: 'the flusher to start', timeoutMs: 120_000 });
+  await asRoot(a, 'clusterctl member drain node-a --timeout 5m');
+  await untilOutput(b, 'cat /proc/drbd', /cs:StandAlone ro:Primary.* r-/);
+  await asRoot(b, 'touch /run/stop-flushing');
+  await untilOutput(b, 'cat /proc/drbd', / ap:0 /);
+  await waitFor(() => flusher.stdout.includes('all flushes have returned'), {
+    what: 'the flushes',
+    timeoutMs: 120_000,
+  });
+  await asRoot(a, 'clusterctl member resume node-a');
+  await waitForHealthy(a);
+  await asRoot(a, 'clusterctl member drain node-b --timeout 5m; clusterctl member resume node-b');
+  await waitForHealthy(a);
+});
+
 step(
   "where users may bind low ports, one who takes the storage's on the standby gets nothing, and stops nothing",
   async () => {

@@ -35,7 +35,7 @@ const stale = { volume: { isNew: false, isStandbyCurrent: false } };
 test('the standby counts as current only if DRBD has finished with the copy that the log names', () => {
   assert.equal(stepFor(inSync), undefined);
   assert.equal(stepFor(inSync, stale), 'record-current');
-  assert.equal(stepFor(inSync, { ...stale, hasRightPeer: false }), 'disconnect');
+  assert.equal(stepFor(inSync, { ...stale, hasRightPeer: false }), 'go-alone');
   const syncing = 'cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C r-----';
   assert.equal(stepFor(syncing, { ...stale, wantsHandover: true }), undefined);
   assert.equal(stepFor(syncing, { wantsHandover: true }), 'record-stale');
