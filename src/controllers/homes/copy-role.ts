@@ -95,7 +95,7 @@ export class CopyRole implements RoleGroup {
     const server = memberAt(view, view.storage.volume.server);
     const wishes = this.#hasCopy && {
       isServerHere: server && isHere(server),
-      disks: this.#disks.map(({ isQuiet, isHanging }) => ({ isQuiet, isHanging })),
+      disks: this.#disks.map(each => [each.isQuiet, each.isHanging, each.hasLostRequests]),
       wantedGib: await wantedGib(host, view),
       wantsHandover: wantsHandover(view),
       isStandbyExcused: isStandbyExcused(view),
@@ -203,6 +203,8 @@ export class CopyRole implements RoleGroup {
     const keepsData = device !== undefined && keepData.includes(failure?.error.reason);
     if (mustWait && !keepsData) return false;
     try {
+      if (disk.hasLostRequests)
+        throw new ServiceError(newProblem('volume-stuck', { member: view.self.name }));
       // Any command would hang too. If this is the server, the standby takes over.
       if (disk.isHanging && !isUrgent) throw silentDisk();
       const hasServerFailed = !isServer && (await this.#server.hasFailed(replica, device, disk.isQuiet));
@@ -266,7 +268,13 @@ async function lacksPeer(view: ClusterView, replicas: readonly Replica[]): Promi
 
 /** The counters change all the time, and need no pass. */
 const withoutCounters = (state: DeviceState | undefined) =>
-  state && { ...state, isBusy: false, transferredKib: 0, outOfSyncKib: Math.sign(state.outOfSyncKib) };
+  state && {
+    ...state,
+    isBusy: false,
+    isStalled: false,
+    transferredKib: 0,
+    outOfSyncKib: Math.sign(state.outOfSyncKib),
+  };
 
 /** An agent that has just started may not have applied all entries on which the last one has acted. @throws Waiting */
 async function refuseOldView(host: Host, { clusterId, storage }: ClusterView): Promise<void> {

@@ -32,13 +32,15 @@ export class DiskWatch {
   #transferredKib: number | undefined;
   #quiet = new Stopwatch();
   #busy = new Stopwatch();
+  #stalled = new Stopwatch();
 
   look(device: DeviceState | undefined, nowMs: number): void {
     const hasMoved = !device || device.transferredKib !== this.#transferredKib;
     if (hasMoved) this.#quiet = new Stopwatch();
     if (hasMoved || !device.isBusy) this.#busy = new Stopwatch();
+    if (hasMoved || !device.isStalled) this.#stalled = new Stopwatch();
     this.#transferredKib = device?.transferredKib;
-    for (const each of [this.#quiet, this.#busy]) each.tick(nowMs);
+    for (const each of [this.#quiet, this.#busy, this.#stalled]) each.tick(nowMs);
   }
 
   /** Whether nothing has been read or written for a while. */
@@ -49,6 +51,11 @@ export class DiskWatch {
   /** Whether requests have been waiting all that time. */
   get isHanging(): boolean {
     return this.#busy.elapsedMs >= quietMs;
+  }
+
+  /** Whether requests have been open all that time, although no disk had them. */
+  get hasLostRequests(): boolean {
+    return this.#stalled.elapsedMs >= quietMs;
   }
 }
 

@@ -27,6 +27,8 @@ export interface DeviceState {
   readonly outOfSyncKib: number;
   /** Whether a request waits for this machine's disk. */
   readonly isBusy: boolean;
+  /** Whether a request waits for neither a disk nor a resume. If that lasts, DRBD has lost it (see `CopyKeeper.goAlone`). */
+  readonly isStalled: boolean;
   /** Changes whenever that disk has read or written something. */
   readonly transferredKib: number;
 }
@@ -44,6 +46,9 @@ export function stateIn(text: string, index: DeviceIndex): DeviceState | undefin
   const [, connection = 'StandAlone', role, disk = 'Diskless', peerDisk = 'DUnknown', flag] =
     /cs:(\w+) ro:(\w+)\/\w+ ds:(\w+)\/(\w+) . ([rs])/.exec(own) ?? [];
   const numberAfter = (label: string) => Number(new RegExp(`\\s${label}: *(\\d+)`).exec(own)?.[1] ?? 0);
+  // A handshake that waits for the open requests has a reference to the disk.
+  const idleReferences = /^WF(ReportParams|BitMapS)$/.test(connection) ? 1 : 0;
+  const areDisksIdle = numberAfter('lo') <= idleReferences && numberAfter('pe') === 0;
   return {
     connection,
     isPrimary: role === 'Primary',
@@ -54,6 +59,7 @@ export function stateIn(text: string, index: DeviceIndex): DeviceState | undefin
     ...(connection.startsWith('Verify') && { comparedPercent: numberAfter('verified') }),
     outOfSyncKib: numberAfter('oos'),
     isBusy: numberAfter('lo') > 0,
+    isStalled: numberAfter('ap') > 0 && areDisksIdle && flag !== 's',
     transferredKib: numberAfter('dw') + numberAfter('dr'),
   };
 }

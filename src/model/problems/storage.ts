@@ -46,6 +46,11 @@ export const storage = {
     text: 'XFS has shut down the volume of the shared folders, so programs get I/O errors',
     fix: 'see "journalctl --dmesg" for the cause. To mount it again, run "clusterctl member reboot {member} --force"',
   },
+  'volume-stuck': {
+    severity: 'error',
+    text: 'DRBD has lost a request to the volume of the shared folders, so programs hang',
+    fix: 'switch {member} off and on. No confirmed write is lost',
+  },
   'copy-deleted': {
     severity: 'error',
     text: '{folder}/files.img was deleted',

@@ -26,10 +26,31 @@ step('the standby dies, and the voter goes on', async t => {
   await waitForHealthy(a);
 });
 
-step('the voter is drained while flushes are in flight, and the new server loses none of them', async () => {
-  b.writeFile('/opt/flusher.py', readFileSync(new URL('../../harness/fixtures/flusher.py', import.meta.url)));
-  const flusher = await b.spawn(['python3', '/opt/flusher.py', '/run/stop-flushing']);
+async function startFlusher(host: Host) {
+  host.writeFile(
+    '/opt/flusher.py',
+    readFileSync(new URL('../../harness/fixtures/flusher.py', import.meta.url)),
+  );
+  const flusher = await host.spawn(['python3', '/opt/flusher.py', '/run/stop-flushing']);
   await waitFor(() => flusher.stdout.length > 0, { what: 'the flusher to start', timeoutMs: 120_000 });
+  return flusher;
+}
+
+step('the standby dies while flushes are in flight: the hang is named, and the advice cures it', async t => {
+  await startFlusher(a);
+  await lab.powerOff(b.name);
+  await untilOutput(a, 'cat /proc/drbd', /ro:Primary\/Unknown.* r-/);
+  await asRoot(a, 'touch /run/stop-flushing');
+  await boot(lab, b);
+  t.diagnostic(await untilStatus(b, /DRBD has lost a request.*Switch node-a off and on/s));
+  await lab.powerOff(a.name);
+  await boot(lab, a);
+  await waitForHealthy(a);
+  assert.equal(await atHome(b, 'cat standby/0'), '0\n');
+});
+
+step('the voter is drained while flushes are in flight, and the new server loses none of them', async () => {
+  const flusher = await startFlusher(b);
   await asRoot(a, 'clusterctl member drain node-a --timeout 5m');
   await untilOutput(b, 'cat /proc/drbd', /cs:StandAlone ro:Primary.* r-/);
   await asRoot(b, 'touch /run/stop-flushing');

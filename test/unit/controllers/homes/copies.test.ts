@@ -41,6 +41,19 @@ test('the standby counts as current only if DRBD has finished with the copy that
   assert.equal(stepFor(syncing, { wantsHandover: true }), 'record-stale');
 });
 
+test('a request counts as stalled only if no disk has it, and the device is not suspended', () => {
+  const isStalled = (connection: string, flag: string, counters: string) =>
+    stateIn(
+      `140: cs:${connection} ro:Primary/Unknown ds:UpToDate/DUnknown C ${flag}-----\n    ${counters}`,
+      0,
+    )?.isStalled;
+  assert.equal(isStalled('StandAlone', 'r', 'lo:0 pe:0 ua:0 ap:14'), true);
+  assert.equal(isStalled('WFReportParams', 'r', 'lo:1 pe:0 ua:0 ap:1'), true);
+  assert.equal(isStalled('StandAlone', 'r', 'lo:1 pe:0 ua:0 ap:1'), false);
+  assert.equal(isStalled('StandAlone', 's', 'lo:0 pe:0 ua:0 ap:1'), false);
+  assert.equal(isStalled('Connected', 'r', 'lo:0 pe:1 ua:0 ap:1'), false);
+});
+
 test('only the server that the log names resumes suspended writes', () => {
   const suspended = 'cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s-----';
   assert.equal(stepFor(suspended), 'resume-alone');
