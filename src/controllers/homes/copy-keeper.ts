@@ -106,7 +106,7 @@ export class CopyKeeper {
 
   /**
    * Ends the connection of a server that is in use. A plain disconnect would suspend the device, and DRBD 8.4 never answers an empty flush
-   * that its disk completes meanwhile (RQ_COMPLETION_SUSP in drbd_req.c). Only a reboot would free the volume then.
+   * that its disk completes meanwhile (RQ_COMPLETION_SUSP in drbd_req.c). Only a power cycle would free the volume then.
    * @throws Waiting, ServiceError. The device is then suspended, as after any loss of the standby.
    */
   async goAlone(replica: Replica): Promise<void> {
