@@ -46,6 +46,7 @@ import {
   databaseAnswers,
   databaseSocket,
   dumpContent,
+  hasLoaded,
   mariadbd,
   schema,
   startDatabase,
@@ -146,7 +147,8 @@ export function regularDumps(
   return async (host, { nowMs, roleLease }, token) => {
     if (nowMs - dumpedAtMs < pauseMs) return;
     await mutex.run(async () => {
-      if (!roleLease.stands(token)) return;
+      // A restore can have failed halfway since the pass began.
+      if (!roleLease.stands(token) || !(await hasLoaded(host, token))) return;
       const changes = await changesSoFar(host);
       if (changes !== dumped) {
         const bytes = await dumpContent(host);

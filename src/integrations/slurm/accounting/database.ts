@@ -159,7 +159,12 @@ export async function takeContent(host: Host, clusterId: string, token: number):
       '--execute',
       recreateSchema,
     ]);
-  await host.writeFile(markFile, `${assignmentMark(clusterId, token)}\n`, { mode: 0o600 });
+  await markContent(host, assignmentMark(clusterId, token));
+}
+
+/** Records that the database is complete. @param mark from {@link assignmentMark} */
+export function markContent(host: Host, mark: string): Promise<void> {
+  return host.writeFile(markFile, `${mark}\n`, { mode: 0o600 });
 }
 
 const recreateSchema = `DROP DATABASE IF EXISTS ${schema}; CREATE DATABASE ${schema};`;
@@ -167,7 +172,7 @@ const recreateSchema = `DROP DATABASE IF EXISTS ${schema}; CREATE DATABASE ${sch
 /** The last line of a complete dump from mariadb-dump begins with this text. */
 const dumpEnd = '-- Dump completed';
 
-/** Replaces the database with a dump. @throws ServiceError */
+/** Replaces the database with a dump. It counts as not loaded until the caller uses {@link markContent}. @throws ServiceError */
 export async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
   const text = `${work}/load.sql`;
   const damaged = (why: string) =>
@@ -187,6 +192,7 @@ export async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
     // If the dump is incomplete, keep the current data.
     const last = await outputOf(host, 'reading the dump', ['tail', '--lines=1', text], commandTimeoutMs);
     if (!last.startsWith(dumpEnd)) throw damaged('the end of the dump is missing');
+    await forgetContent(host);
     // Without --abort-source-on-error, the client continues after an error and reports success.
     const load = `${recreateSchema} USE ${schema}; SOURCE ${text};`;
     const options = ['--abort-source-on-error', '--execute', load];

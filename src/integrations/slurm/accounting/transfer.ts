@@ -9,7 +9,16 @@ import type { Counterpart, Counterparts } from '../../../reconcile/counterparts.
 import { slurmctld, slurmdbd, stopDaemon } from '../daemons/daemons.ts';
 import { controllerStopTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
-import { ask, databaseAnswers, dumpContent, hasLoaded, loadContent, schema } from './database.ts';
+import {
+  ask,
+  contentMark,
+  databaseAnswers,
+  dumpContent,
+  hasLoaded,
+  loadContent,
+  markContent,
+  schema,
+} from './database.ts';
 
 /** The dump in the state folder can change between two pieces. */
 const exported = `${folders.accounting}/exported.sql.gz`;
@@ -61,14 +70,19 @@ const query = async (host: Host, sql: string) =>
     .split('\n')
     .filter(Boolean);
 
-/** Replaces the history with a lost cluster's. Call this while no other task uses the database. @throws Error */
+/**
+ * Replaces the history with a lost cluster's. Call this while no other task uses the database. After an interruption, the accounting role
+ * loads its last dump again, and the operation then repeats this.
+ * @throws Error
+ */
 export async function restoreAccounts(
   host: Host,
   from: Counterpart,
   counterparts: Counterparts,
 ): Promise<void> {
   const [, name] = /^ClusterName=([\w-]+)$/m.exec(await textOrEmpty(host, files.controllerConf)) ?? [];
-  if (name === undefined || !(await databaseAnswers(host)))
+  const mark = await contentMark(host);
+  if (name === undefined || mark === '' || !(await databaseAnswers(host)))
     throw new Error('the accounting is not running yet');
   const dump = await fromPieces(offset => counterparts.ask(from, 'backup.accounts', { offset }, 60_000));
   await stopDaemon(host, slurmdbd);
@@ -86,6 +100,7 @@ export async function restoreAccounts(
     names.length === 0 ? [] : await query(host, `SELECT IFNULL(MAX(id_job), 0) FROM \`${name}_job_table\``);
   await host.writeFile(files.restoredJobId, highest, { mode: 0o600, owner: 'slurm' });
   await dumpContent(host);
+  await markContent(host, mark);
   // The controller role starts slurmctld again, which then reads the restored associations.
   await stopDaemon(host, slurmctld, controllerStopTimeoutMs);
   // Since 24.11, this file also has the cluster's number in the database, and slurmctld refuses to start if that has changed.

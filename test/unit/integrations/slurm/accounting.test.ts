@@ -2,9 +2,12 @@
 // slurmctld runs even if accounting fails.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { pieceOf } from '../../../../src/host/pieces.ts';
+import { restoreAccounts } from '../../../../src/integrations/slurm/accounting/transfer.ts';
 import { accountsBytesMax, accountsWriteMs } from '../../../../src/integrations/slurm/limits.ts';
 import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { defaultSettings } from '../../../../src/model/slurm.ts';
+import type { Counterparts } from '../../../../src/reconcile/counterparts.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './bench.ts';
 import { accountsOf, giveAccounting, record, unregisteredFile } from './memory-accounting.ts';
 
@@ -281,6 +284,31 @@ test('accounting data of another cluster is not used', async () => {
   });
   assert.equal(report().state, 'ready');
   assert.equal(accountsOf(a.host), '');
+});
+
+test('a restore that is interrupted leaves no half-loaded database, and can be repeated', async () => {
+  const { bench, a, report } = await accountingCluster();
+  const { host } = a;
+  await dumped(bench, a);
+  const before = accountsOf(host);
+  host.put('/backup', host.text(dump).replace('job 1', 'job of the backup'));
+  const counterparts = { ask: () => pieceOf(host, '/backup', 0) } as unknown as Counterparts;
+  const restore = () => restoreAccounts(host, { id: 'b', address: '' }, counterparts);
+  const mariadb = host.programs.get('mariadb') ?? assert.fail();
+  host.programs.set('mariadb', (args, ...rest) => {
+    if (!args.at(-1)?.includes('SOURCE')) return mariadb(args, ...rest);
+    mariadb(['--execute', 'DROP DATABASE'], ...rest);
+    return { exitCode: -1 };
+  });
+  await assert.rejects(restore());
+  await assert.rejects(restore(), /not running yet/);
+  host.programs.set('mariadb', mariadb);
+  bench.wallMs += accountsWriteMs;
+  await bench.settle(a);
+  assert.deepEqual([report().state, accountsOf(host)], ['ready', before]);
+  await restore();
+  await bench.settle(a);
+  assert.match(accountsOf(host), /job of the backup/);
 });
 
 test('a database that is incomplete after a power cut is created again', async () => {
