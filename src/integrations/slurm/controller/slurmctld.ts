@@ -60,19 +60,29 @@ export interface Start {
 /** @throws ServiceError when slurmctld fails with both configurations */
 export async function startWithFallback(host: Host, start: Start): Promise<void> {
   const { conf, fallback, refusal } = start;
+  if (!(await rejectionOf(host, start))) return;
+  // Wrong settings fail every time. One failure can have any cause, and the configuration would never be tried again.
+  const rejection = await rejectionOf(host, { ...start, saved: false });
+  if (!rejection) return;
+  await startAnswering(host, { ...start, conf: fallback, saved: false });
+  Object.assign(refusal, { text: conf, why: rejection.message });
+}
+
+/** Starts slurmctld. Resolves with the error if its configuration may be the cause. @throws any other error */
+async function rejectionOf(host: Host, start: Start): Promise<ServiceError | undefined> {
   const logLength = await sizeOf(host, files.controllerLog);
   try {
     await startAnswering(host, start);
+    return undefined;
   } catch (error) {
     // A lost lease does not mean that the configuration is wrong.
     const logged = await logEnd(host, files.controllerLog, logLength);
     if (logged.includes(leaseEndText) || start.beginsInMs() > 0) throw expired();
-    if (!(error instanceof ServiceError) || conf === fallback) throw error;
-    // Neither does a busy machine. The configuration would never be tried again.
+    if (!(error instanceof ServiceError) || start.conf === start.fallback) throw error;
+    // Neither does a busy machine.
     if (error.reason === slowStart || isTimeout(error)) throw error;
     await stopDaemon(host, slurmctld);
-    await startAnswering(host, { ...start, conf: fallback, saved: false });
-    Object.assign(refusal, { text: conf, why: error.message });
+    return error;
   }
 }
 

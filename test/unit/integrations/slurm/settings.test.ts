@@ -259,6 +259,22 @@ test('new settings are not treated as rejected if the lease ends while slurmctld
   assert.deepEqual([reportOf(a, 'controller').state, reportText(reportOf(a, 'controller'))], ['ready', '']);
 });
 
+test('new settings are not treated as rejected if one start fails', async () => {
+  const { bench, a } = await readyCluster();
+  const { accepting } = a.host;
+  const former = a.host.pidOf('slurmctld');
+  a.host.accepting = (ip, port) => {
+    if (port !== 6817 || a.host.pidOf('slurmctld') === former) return accepting(ip, port);
+    a.host.accepting = accepting;
+    a.host.kill('slurmctld');
+    return false;
+  };
+  bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
+  await bench.settle(a);
+  assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
+  assert.deepEqual([reportOf(a, 'controller').state, reportText(reportOf(a, 'controller'))], ['ready', '']);
+});
+
 test('new settings are not treated as rejected if their check times out', async () => {
   const { bench, a } = await readyCluster();
   const { programs } = a.host;
