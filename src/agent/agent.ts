@@ -65,11 +65,12 @@ export class Agent {
     this.health = new HealthTracker(this.#context, () => this.#observations());
     this.#membershipEffects = new MembershipEffects(this.#context, this.#reconciler, this.#problems);
     this.#electionEffects = new ElectionEffects(this.#context, this.#reconciler);
-    // The choice of voters depends on the tags.
-    let tags = consensus.state.settings.members;
+    // The choice of voters depends on the tags, and on who is shutting down.
+    let advised = consensus.state;
     this.#context.changes.listen(() => {
-      if (tags === consensus.state.settings.members) return;
-      tags = consensus.state.settings.members;
+      const { settings, drains } = consensus.state;
+      if (settings.members === advised.settings.members && drains === advised.drains) return;
+      advised = consensus.state;
       this.#membershipEffects.advise();
     });
     membershipQueue.start(this.#membershipEffects);

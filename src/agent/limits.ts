@@ -84,7 +84,10 @@ export const readTimeoutMs = 3000;
 export const passGraceMs = 5000;
 /** How long a stopping agent waits for the leader to move a role that it has released. The move takes one log entry. */
 export const releaseSeenMs = 1000;
-/** Time limit for a clean shutdown. This leaves the agent time to log an error before systemd kills it after 30 s. */
+/** How long a machine that shuts down waits for its roles to move, and then for its jobs to be requeued. */
+export const shutdownRolesMs = 75_000;
+export const shutdownJobsMs = 10_000;
+/** Time limit for a clean stop. Even after those two waits, it leaves the agent time to log an error before systemd kills it after 120 s. */
 export const stopTimeoutMs = 25_000;
 /** Maximum average number of new handshakes per second. This limits the load when a switch reboots and all peers reconnect. */
 export const handshakesPerSecond = 20;

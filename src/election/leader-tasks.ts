@@ -195,6 +195,7 @@ export class LeaderTasks {
         forMs: nowMs - (this.#conditions.get(id)?.sinceMs ?? nowMs),
         caughtUp: id === this.#own || (raft.leading?.lagOf(id) ?? Number.POSITIVE_INFINITY) <= caughtUpLagMax,
         override: state.voting.overrides[id] ?? (members.get(id)?.isTransient ? 'never' : undefined),
+        isShuttingDown: members.get(id)?.isShuttingDown ?? false,
       };
     });
   }

@@ -116,6 +116,8 @@ export interface MemberAdvice {
   readonly gone: boolean;
   /** True for a machine that often leaves, such as a laptop. It votes only if an operator says so, or if it is alone. */
   readonly isTransient?: boolean;
+  /** True from the beginning of an orderly shutdown until the member is back. */
+  readonly isShuttingDown?: boolean;
   /** Identifies the hardware; empty if the machine has no serial number. */
   readonly machine: string;
   /** Address of the member's agent (HOST:PORT), unique in a tailnet. */

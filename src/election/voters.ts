@@ -20,6 +20,8 @@ export interface VoterCandidate {
   /** The operator's `site` tag; empty if it is not set. */
   readonly site: string;
   readonly override: VoterOverride | undefined;
+  /** Set from the beginning of an orderly shutdown until the node is back. */
+  readonly isShuttingDown?: boolean;
 }
 
 export interface VoterChoice {
@@ -65,6 +67,8 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   const left = voters.length - removed + replaceable;
   if (removed > replaceable) return fewer(Math.max(1, left - (left % 2 === 0 ? 1 : 0)));
   const ready = readyLearners(present, voters, known);
+  const heir = heirOfOnlyVoter(voters, ready, known);
+  if (heir !== undefined) return [heir];
   const lacking = wanted - voters.length;
   // Add two voters at a time, because there are not enough learners to grow from one voter to five in a single step.
   if (lacking > 0 && ready.length >= 2) return [...voters, ...ready.slice(0, 2)];
@@ -81,6 +85,17 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
     if (outgoing !== undefined) return voters.map(id => (id === outgoing ? substitute : id));
   }
   return voters;
+}
+
+/** The cluster would stop with its only voter. So one that shuts down passes its vote on, and the machine that stops last has the whole log. */
+function heirOfOnlyVoter(
+  voters: readonly string[],
+  ready: readonly string[],
+  known: Known,
+): string | undefined {
+  const only = voters.length === 1 ? known.get(voters[0] ?? '') : undefined;
+  if (!only?.isShuttingDown || only.override === 'always') return undefined;
+  return ready.find(id => !known.get(id)?.isShuttingDown);
 }
 
 /** Returns a voter's score. The voter with the lowest score is replaced first. */

@@ -5,11 +5,13 @@ import { newProblem } from '../model/problems/catalogue.ts';
 import { scratchFolder, scratchImage, scratchReadyFile } from '../model/scratch.ts';
 import { messageOf, ServiceError } from '../model/service-error.ts';
 import { Backoff } from './backoff.ts';
+import { refuseDiscards } from './block-queue.ts';
 import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
 import { mountAt } from './mounts.ts';
 import { entriesAt } from './owners.ts';
+import { runChecked } from './run-checked.ts';
 import { SerialQueue } from './serial.ts';
 import { type Space, spaceAt } from './space.ts';
 import { runUnconfined } from './systemd.ts';
@@ -37,6 +39,7 @@ class ScratchKeeper {
   readonly #queue = new SerialQueue();
   readonly #attempts = new Backoff(10_000, 600_000);
   #failure: unknown;
+  readonly #reservations = new Backoff(60_000, 600_000);
 
   constructor(host: Host) {
     this.#host = host;
@@ -70,7 +73,10 @@ class ScratchKeeper {
     }
     const space = await spaceAt(host, scratchFolder);
     if (!space) throw new ServiceError(newProblem('scratch-gone'));
-    return { ...space, volume: await mountedVolume(host) };
+    const volume = await mountedVolume(host);
+    if (volume) await refuseDiscards(host, volume);
+    if (volume && this.#reservations.tryNow(nowMs)) await fillHoles(host);
+    return { ...space, volume };
   }
 }
 
@@ -127,6 +133,16 @@ async function mountVolume(host: Host): Promise<void> {
     const [why = ''] = messageOf(error).split('\n');
     throw new ServiceError(newProblem('scratch-not-mounted', { image: scratchImage, why }));
   });
+}
+
+/** Reserves again what the volume has lost, for example in a restored image of the machine. Waits while the system needs that room itself. */
+async function fillHoles(host: Host): Promise<void> {
+  const sizes = await runChecked(host, 'stat', ['--format=%s %b %B', scratchImage]);
+  const [bytes = 0, blocks = 0, blockBytes = 0] = sizes.split(' ').map(Number);
+  const missingBytes = bytes - blocks * blockBytes;
+  const spareBytes = ((await host.roomIn('/')) ?? 0) - systemBytes;
+  if (missingBytes > 0 && missingBytes < spareBytes)
+    await runUnconfined(host, ['fallocate', `--length=${bytes}`, scratchImage]);
 }
 
 /** Unmounts the volume, and deletes it if it has no files. Resolves with what stays; undefined if nothing does. @throws ServiceError */

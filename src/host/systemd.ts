@@ -142,7 +142,13 @@ export async function outcomeUnconfined(
   const options = { timeoutMs: (timeoutS + 5) * 1000 };
   const output = `/run/${name}.out`;
   await host.writeFile(output, '', { mode: 0o600, isVolatile: true });
-  const properties = [`StandardOutput=append:${output}`, 'LogLevelMax=err', ...more];
+  // The agent also needs these commands to hand its roles over during a shutdown.
+  const properties = [
+    `StandardOutput=append:${output}`,
+    'LogLevelMax=err',
+    'DefaultDependencies=no',
+    ...more,
+  ];
   try {
     const { exitCode } = await runInUnit(
       host,
@@ -186,6 +192,13 @@ export async function isRestarting(host: Host, unit: string): Promise<boolean> {
   const { stdout } = await host.run('systemctl', args, { timeoutMs: commandTimeoutMs });
   // The columns are JOB, UNIT, TYPE and STATE.
   return /^\s*\d+\s+\S+\s+(try-)?restart\s/m.test(stdout);
+}
+
+/** Whether the machine is shutting down or rebooting. systemd then starts no unit with default dependencies. */
+export async function isSystemStopping(host: Host): Promise<boolean> {
+  if (!(await hasSystemd(host))) return false;
+  const { stdout } = await host.run('systemctl', ['is-system-running'], { timeoutMs: commandTimeoutMs });
+  return stdout.trim() === 'stopping';
 }
 
 export const agentUnit = 'node-agent.service';

@@ -5,6 +5,7 @@ import { drainReasonLengthMax } from './limits.ts';
 import type { ServiceReport } from './report.ts';
 import { faultOf, hasCondition, reportText } from './report.ts';
 import type { Assignment } from './state/cluster-state.ts';
+import { shutdownOwner } from './state/drains.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
 export const isHere = ({ state }: ViewNode): boolean => state === 'alive' || state === 'degraded';
@@ -19,6 +20,9 @@ export function hasQuorum({ nodes }: Pick<ClusterView, 'nodes'>): boolean {
 export const isEvacuating = ({ drain }: ViewNode): boolean => drain !== undefined && !drain.isCordonOnly;
 
 export const reasonsOf = ({ drain }: ViewNode): Readonly<Record<string, string>> => drain?.reasons ?? {};
+
+/** Stays true until the member is back. */
+export const isShuttingDown = (node: ViewNode): boolean => shutdownOwner in reasonsOf(node);
 
 /** Whether the report describes the node as it is now: the node responds, and it knew of its current drain when it looked. */
 export function isCurrent(node: ViewNode, report: ServiceReport | undefined): report is ServiceReport {
@@ -94,6 +98,8 @@ export interface Work {
   readonly text: string;
   /** False if the service cannot tell at the moment whether there is any work. */
   readonly isKnown: boolean;
+  /** Set for a role that another member is taking over. Even a shutdown waits for that. */
+  readonly isRole?: true;
 }
 
 /** Something that would break if a node stopped now. */

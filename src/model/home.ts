@@ -139,6 +139,8 @@ export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
 export const homeUsage = z.object({
   usedBytes: z.number(),
   freeBytes: z.number(),
+  /** What the volume can still grow by. */
+  growthBytes: z.number(),
   folders: z.array(z.object({ name: z.string(), bytes: z.number(), quotaBytes: z.number() })),
 });
 export type HomeUsage = z.infer<typeof homeUsage>;

@@ -3,22 +3,28 @@
 // Every move is made of two changes. The leader replaces the standby, which DRBD then resyncs. The server hands over to a current standby.
 
 import type { Continuity } from './availability.ts';
-import { type Disruption, hasQuorum, isEvacuating, isHere, type Work } from './drains.ts';
+import { type Disruption, hasQuorum, isEvacuating, isHere, isShuttingDown, type Work } from './drains.ts';
 import { mountReport, serverRole, service, storageInUse, storageReport, usesReplicas } from './home.ts';
 import { runningOperations } from './operations.ts';
 import type { Problem } from './problems/catalogue.ts';
 import { newProblem, problemText, sentenceOf } from './problems/catalogue.ts';
 import { isMeasuring, sitesOf } from './sites.ts';
-import { type Copy, copiesOf, type Place, type StorageChange, type Volume } from './state/storage.ts';
+import {
+  type Copy,
+  copiesOf,
+  isSamePlace,
+  type Place,
+  type StorageChange,
+  type Volume,
+} from './state/storage.ts';
 import { statusIn } from './statuses.ts';
 import { isLaptop } from './tags.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
+import { resyncMs, standbyPatienceMs, wantedSizeGib } from './volume-sizes.ts';
 
 /** Undefined if there is no such place, or its member has been removed. */
 export const memberAt = ({ nodes }: ClusterView, place: Place | undefined) =>
   nodes.find(({ id }) => id === place?.node);
-
-export const isSamePlace = (a: Place, b: Place | undefined) => a.node === b?.node && a.disk === b.disk;
 
 /** Where a new copy on the member `node` would be. */
 export const placeOn = ({ storage }: ClusterView, node: string): Place =>
@@ -40,43 +46,75 @@ export function isServed(view: ClusterView): boolean {
 export const isServedHere = (view: ClusterView): boolean =>
   view.storage.volume?.server.node === view.self.id && isServed(view);
 
-/** The size up to which the volume can grow on both of its disks. */
+/** The size of the storage, for quotas and for people. It counts only the disks that are known, so it does not fall with a reboot. */
 export function capacityGib(view: ClusterView): number {
   const known = copiesOf(view.storage).flatMap(each => statusOf(memberAt(view, each)).capacityGib ?? []);
   return Math.max(view.storage.volume?.sizeGib ?? 0, known.length > 0 ? Math.min(...known) : 0);
 }
 
-/** Growing takes about ten seconds, and the free space must last that long. Large disks tend to be fast ones. */
-const headroomGib = (usedGib: number, capacity: number) =>
-  Math.max(2, Math.min(16, capacity / 16), usedGib / 10);
-
-/** The size that a volume of `sizeGib` should have. It grows by whole GiB, and in large steps. */
-export function wantedSizeGib(sizeGib: number, usedGib: number, capacity: number): number {
-  const headroom = headroomGib(usedGib, capacity);
-  if (sizeGib - usedGib >= headroom) return sizeGib;
-  return Math.max(sizeGib, Math.min(capacity, Math.ceil(usedGib + 2 * headroom)));
+/** A member with a copy whose room nobody knows now. */
+export function memberOfUnknownRoom(view: ClusterView): ViewNode | undefined {
+  const members = copiesOf(view.storage).flatMap(each => memberAt(view, each) ?? []);
+  return members.find(node => !isHere(node) || statusOf(node).capacityGib === undefined);
 }
+
+/** The size up to which the volume may grow now. It cannot shrink again, so it must be known to fit on both disks. */
+export const growthLimitGib = (view: ClusterView): number =>
+  memberOfUnknownRoom(view) ? (view.storage.volume?.sizeGib ?? 0) : capacityGib(view);
 
 const holdsCopy = (view: ClusterView, { id }: ViewNode) =>
   copiesOf(view.storage).some(each => isSamePlace(each, placeOn(view, id)));
 
-/** A standby that stays offline or broken for this long is replaced. A reboot takes less, and a new copy can take hours. */
-export const replacedAfterMs = 600_000;
+const hasReplacedCopy = (view: ClusterView, { id }: ViewNode) =>
+  view.storage.volume?.replaced.some(each => isSamePlace(each, placeOn(view, id))) === true;
+
+const hasImage = (view: ClusterView, node: ViewNode) => holdsCopy(view, node) || hasReplacedCopy(view, node);
+
+const serverStatus = (view: ClusterView) => statusOf(memberAt(view, view.storage.volume?.server));
+
+/** Estimates how long a new standby needs. @param hasFiles whether it begins with an earlier copy */
+function newCopyMs(view: ClusterView, hasFiles: boolean): number {
+  const { sizeGib = 0 } = view.storage.volume ?? {};
+  const { usedGib = sizeGib } = serverStatus(view);
+  const isWireless = copiesOf(view.storage).some(each => memberAt(view, each)?.facts.link === 'wireless');
+  return resyncMs(sizeGib, hasFiles ? 0 : usedGib, isWireless ? 'wireless' : 'wired');
+}
+
+/** Estimates how long it would take until the member has a current copy. */
+function msUntilCurrent(view: ClusterView, node: ViewNode): number {
+  const copy = copiesOf(view.storage).find(each => isSamePlace(each, placeOn(view, node.id)));
+  if (!copy) return newCopyMs(view, hasReplacedCopy(view, node));
+  if (copy.hasFiles) return 0;
+  const { syncedPercent = 0 } = serverStatus(view);
+  return (1 - syncedPercent / 100) * newCopyMs(view, false);
+}
+
+/** Whether the member has been away for so long that a new copy is the better bet. */
+function isOverdue(view: ClusterView, node: ViewNode): boolean {
+  const { standby, isStandbyCurrent } = view.storage.volume ?? {};
+  const wouldLoseFiles = standby?.hasFiles === true;
+  const isPlanned = isEvacuating(node) || node.state === 'left';
+  const patienceMs = wouldLoseFiles
+    ? standbyPatienceMs(newCopyMs(view, false), isPlanned)
+    : standbyPatienceMs(0, false);
+  return !isStandbyCurrent && node.awayMs >= patienceMs;
+}
 
 /** Says why a member should have no copy; undefined if it may. The text continues its name. */
 export function whyNoCopy(view: ClusterView, node: ViewNode): string | undefined {
-  const { obstacle, capacityGib: room, disk } = statusOf(node);
+  const { obstacle, capacityGib: room, disk, keptFolder } = statusOf(node);
   const neededGib = view.storage.volume?.sizeGib ?? 1;
   if (runningOperations(view, 'remove').some(each => each.node === node.id)) return 'is leaving';
   if (isLaptop(node)) return 'is a laptop';
   if (obstacle) return sentenceOf(obstacle);
-  const isLost = node.awayMs >= replacedAfterMs && !view.storage.volume?.isStandbyCurrent;
-  if (holdsCopy(view, node) && !isLost) return undefined;
+  if (holdsCopy(view, node) && !isOverdue(view, node)) return undefined;
   if (!isHere(node)) return 'is offline';
   if (isEvacuating(node)) return 'is drained';
   if (room === undefined || disk !== placeOn(view, node.id).disk)
     return 'has not reported its free space yet';
-  return room < neededGib ? `has room for only ${room} of ${neededGib} GiB` : undefined;
+  if (room >= neededGib) return undefined;
+  const shortage = `has room for only ${room} of ${neededGib} GiB`;
+  return keptFolder ? problemText('room-taken', { shortage, folder: keptFolder }) : shortage;
 }
 
 type Merits = readonly (number | boolean)[];
@@ -85,16 +123,16 @@ type Merits = readonly (number | boolean)[];
 const compare = (a: Merits, b: Merits) =>
   a.map((each, at) => Number(each) - Number(b[at])).find(Boolean) ?? 0;
 
-/** Whether the member's copy can still grow. A new place must have twice the size, so that the move is worth its resync. */
+/** Whether the files can still grow on the member. A new place must have room for twice as many, so that the move is worth its resync. */
 function isRoomy(view: ClusterView, node: ViewNode): boolean {
-  const { capacityGib: room = Number.POSITIVE_INFINITY, sizeGib = 0 } = statusOf(node);
-  if (holdsCopy(view, node)) return sizeGib === 0 || room > sizeGib;
-  return room >= 2 * (view.storage.volume?.sizeGib ?? 0);
+  const { capacityGib: room = Number.POSITIVE_INFINITY } = statusOf(node);
+  const { usedGib = 0 } = serverStatus(view);
+  return hasImage(view, node) ? 0.9 * room >= usedGib : room >= 2 * usedGib;
 }
 
 /**
  * The best two places. A copy moves only to a disk that somebody has given, to the site of the other one, for which each write waits, away
- * from a full disk, to a cable, or to a solid-state disk.
+ * from a full disk, to a cable, to a solid-state disk, or back to a copy that would be current sooner.
  */
 export function wantedPlaces(view: ClusterView): readonly Place[] {
   const sites = sitesOf(view);
@@ -110,7 +148,8 @@ export function wantedPlaces(view: ClusterView): readonly Place[] {
       isRoomy(view, node),
       node.facts.link !== 'wireless',
       // An agent that has just started has not said yet, which is no reason to move its copy.
-      statusOf(node).isSolidState ?? holdsCopy(view, node),
+      statusOf(node).isSolidState ?? hasImage(view, node),
+      -msUntilCurrent(view, node),
       holdsCopy(view, node),
       node.id === view.storage.volume?.server.node,
       neighbours(node, view.nodes),
@@ -143,10 +182,14 @@ export const isStandbyProven = (view: ClusterView): boolean =>
 const isOnlyVoter = ({ nodes }: ClusterView, id: string) =>
   nodes.every(each => (each.standing === 'voter') === (each.id === id));
 
-/** Whether the server should go on alone now. Once the only voter has stopped, nobody could record that its copy is stale. */
+/**
+ * Whether the server should go on alone now. A standby that just goes would pause all writes. Once the only voter has stopped, nobody could
+ * even record that its copy is stale.
+ */
 export function isStandbyExcused(view: ClusterView): boolean {
   const [server, standby] = copiesOf(view.storage).map(each => memberAt(view, each));
   if (!server || !standby || isEvacuating(server)) return false;
+  if (isShuttingDown(standby)) return true;
   return isEvacuating(standby) && standby.drain?.phase === 'drained' && isOnlyVoter(view, standby.id);
 }
 
@@ -176,7 +219,8 @@ function creation(view: ClusterView): StorageChange | undefined {
   const [place] = places;
   const room = Math.min(...places.map(each => statusOf(memberAt(view, each)).capacityGib ?? 0));
   const name = `${view.clusterId.slice(0, 8)}-${view.storage.version}`;
-  return place && { kind: 'create', place, name, sizeGib: wantedSizeGib(0, 0, room) };
+  const sizeGib = wantedSizeGib({ sizeGib: 0, usedGib: 0, limitGib: room, hasTwoCopies: false });
+  return place && { kind: 'create', place, name, sizeGib };
 }
 
 function nextChange(view: ClusterView, volume: Volume): StorageChange | undefined {
@@ -193,13 +237,17 @@ function nextChange(view: ClusterView, volume: Volume): StorageChange | undefine
   if (standby && !memberAt(view, standby)) return { kind: 'drop-standby' };
   // While the server is in doubt, the standby may be all that is left.
   if (!isServed(view)) return undefined;
-  const grownGib = Math.min(capacityGib(view), statusOf(holder).wantedGib ?? 0);
+  const grownGib = Math.min(growthLimitGib(view), statusOf(holder).wantedGib ?? 0);
   // A member reports the room on its newest disk, where its copy may not be yet.
   const areSettled = copiesOf(view.storage).every(each => isSamePlace(each, placeOn(view, each.node)));
   return grownGib > sizeGib && areSettled ? { kind: 'grow', sizeGib: grownGib } : standbyChange(view, volume);
 }
 
-function standbyChange(view: ClusterView, { server, standby }: Volume): StorageChange | undefined {
+function standbyChange(
+  view: ClusterView,
+  { server, standby, isStandbyHeld }: Volume,
+): StorageChange | undefined {
+  if (isStandbyHeld) return undefined;
   const wanted = wantedPlaces(view);
   if (wanted.some(each => isSamePlace(each, standby))) return undefined;
   const place = wanted.find(each => !isSamePlace(each, server));
@@ -209,14 +257,17 @@ function standbyChange(view: ClusterView, { server, standby }: Volume): StorageC
 
 /** A drain waits for the server to move, unless no other member could serve. */
 export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
-  const { server, standby } = view.storage.volume ?? {};
+  const { server, standby, isStandbyCurrent } = view.storage.volume ?? {};
   const other = memberAt(view, server?.node === node.id ? standby : server);
   if (!isEvacuating(node) || !isHere(node) || !other || !isHere(other) || isEvacuating(other)) return [];
   const isMoving =
     server?.node === node.id
       ? storageReport(other)?.state !== 'failing' && !statusOf(other).obstacle
       : standby?.node === node.id && !isServed(view);
-  return isMoving ? [{ text: `the shared folders are moving to ${other.name}`, isKnown: false }] : [];
+  const isAwaited = standby?.node === node.id && isStandbyCurrent && isShuttingDown(node);
+  return isMoving || isAwaited
+    ? [{ text: `the shared folders are moving to ${other.name}`, isKnown: false, isRole: true }]
+    : [];
 }
 
 export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {

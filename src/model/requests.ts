@@ -13,7 +13,13 @@ import { packageName } from './packages.ts';
 import { problemShape } from './report-fields.ts';
 import { restoreRequest } from './restore-request.ts';
 import { grantShape } from './subordinate-ids.ts';
-import { copiedHome, surveyShape as filesSurvey, repairedProject } from './tasks.ts';
+import {
+  checkedVolume,
+  copiedHome,
+  surveyShape as filesSurvey,
+  repairedProject,
+  repairedVolume,
+} from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
 import { hoursShape, workloadShape } from './workload.ts';
 
@@ -163,6 +169,12 @@ const files = {
     none,
     z.object({ kib: z.number(), files: z.array(z.string()).readonly(), areAllFiles: z.boolean() }),
   ),
+  /** The server starts at the first request with this `id`. Null if the volume is mounted, and so cannot be checked. */
+  'home.checkVolume': request(
+    z.object({ id: text }),
+    taskStatus.extend({ result: checkedVolume.optional() }).nullable(),
+  ),
+  'home.repairStatus': request(none, taskStatus.extend({ result: repairedVolume.optional() })),
   'home.formatDisk': request(z.object({ path: text, uuid: z.uuid() }), none),
   /** Says why the member cannot use this folder, in which the asker has created the file `mark`; empty if it can. */
   'home.checkPath': request(z.object({ path: text.startsWith('/'), mark: text }), text),

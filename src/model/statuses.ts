@@ -70,10 +70,14 @@ const shapes = {
     servedCopy: count,
     /** The ID of its standby copy, if the kernel shows that this has every write that the server's has. */
     provenCopy: count,
-    /** How far the server has compared the copies, and how much of them differs. */
-    comparedPercent: count,
+    /** A copy that stays until somebody deletes it, and takes room meanwhile. */
+    keptFolder: safeText,
+    /** How far the server has come with a resync. */
+    syncedPercent: count,
+    /** How much of the copies differs. */
     differingKib: count,
-    /** The size to which the server wants the volume to grow. */
+    /** How much of the volume is in use, roughly, and the size to which the server wants it to grow. */
+    usedGib: count,
     wantedGib: count,
   }),
   health: z.object({

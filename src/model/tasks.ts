@@ -69,6 +69,11 @@ export const repairedProject = z.object({
   repositories: list(text),
 });
 
+/** The first lines in which xfs_repair names some damage. */
+export const checkedVolume = z.object({ findings: list(text) });
+/** `savedIn` has the state from before. `isLossy`: files were removed or moved, or the log was zeroed. */
+export const repairedVolume = checkedVolume.extend({ savedIn: text, isLossy: z.boolean() });
+
 export const surveyShape = amountShape.extend({ tooLong: list(amountShape.extend({ path: text })) });
 
 export const tasks = {
@@ -120,6 +125,8 @@ export const tasks = {
       ...onVolume,
       defaultBytes: count,
       defaultInodes: count,
+      /** Set while the volume can grow. Until it has, nobody can take the last part of its free space. */
+      keepsReserve: z.boolean(),
       folders: list(wantedFolder.extend({ bytes: count })),
       people: list(z.object({ id: count, bytes: count })),
       /** The folders for Kubernetes volumes, which share the quota of the home or the project with this `id`. */
@@ -127,7 +134,19 @@ export const tasks = {
     },
     z.null(),
   ),
-  'read-quotas': task({ ...onVolume, folders: list(wantedFolder) }, homeUsage),
+  'read-quotas': task({ ...onVolume, folders: list(wantedFolder) }, homeUsage.omit({ growthBytes: true })),
+  'check-volume': task({ device: text }, checkedVolume),
+  /** `saveAs` is the path for the present state, without an extension. */
+  'repair-volume': task(
+    {
+      device: text,
+      mayZeroLog: z.boolean(),
+      saveAs: text,
+      hasSecondCopy: z.boolean(),
+      hasRoomForCopy: z.boolean(),
+    },
+    repairedVolume,
+  ),
   /** `source` is the folder to save, without its entries `skipped`. `omitted` names the files that were left out on purpose. */
   backup: task(
     { repository, cluster: text, creates: z.boolean(), source: shared, skipped: list(text), state: text },

@@ -1,9 +1,9 @@
 // Puts a copy of the shared folders on a whole disk. Once the log has the disk, the copy moves there like any other (model/placement.ts).
 
 import { storageReport } from '../model/home.ts';
-import { isSamePlace, isServed, memberAt, placeOn, wantedPlaces, whyNoCopy } from '../model/placement.ts';
+import { isServed, memberAt, placeOn, wantedPlaces, whyNoCopy } from '../model/placement.ts';
 import { faultOf, reportText } from '../model/report.ts';
-import { copiesOf } from '../model/state/storage.ts';
+import { copiesOf, isSamePlace } from '../model/state/storage.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import { hourMs, jobsLimitMs, type Sequence, StepFailure } from './operation.ts';
 

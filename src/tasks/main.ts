@@ -15,6 +15,7 @@ import { prune } from './prune.ts';
 import { readQuotas, setQuotas } from './quotas.ts';
 import { findOwned, renumber } from './renumber.ts';
 import { repairProject } from './repair-project.ts';
+import { checkVolume, repairVolume } from './repair-volume.ts';
 import { forgetSecrets } from './restic.ts';
 import { restore } from './restore.ts';
 import { room, survey } from './survey.ts';
@@ -38,6 +39,8 @@ const runners: {
   move,
   'set-quotas': setQuotas,
   'read-quotas': readQuotas,
+  'check-volume': checkVolume,
+  'repair-volume': repairVolume,
   backup: backUp,
   check,
   prune,

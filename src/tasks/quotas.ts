@@ -46,15 +46,20 @@ export async function setQuotas(input: InputOf<'set-quotas'>, work: Work): Promi
   ];
   const limit = (kind: string, id: number | '-d', bytes: number) =>
     `limit ${kind} bhard=${Math.ceil(bytes / 1024)}k ihard=${defaultInodes} ${id}`;
+  const usage = usageBy(volume, '-u');
+  const { bfree, bsize } = statfsSync(volume);
+  const takenAtOnceMax = input.keepsReserve
+    ? Math.ceil((1 - reserveShare) * bfree * bsize)
+    : Number.POSITIVE_INFINITY;
+  const ofPerson = (uid: number, bytes: number) =>
+    limit('-u', uid, Math.min(bytes, (usage.get(uid)?.bytes ?? 0) + takenAtOnceMax));
   // XFS copies the default into an account when it first writes, so a new default does not reach it.
-  const strangers = [...usageBy(volume, '-u').keys()].filter(
-    uid => uid !== 0 && !people.some(({ id }) => id === uid),
-  );
+  const strangers = [...usage.keys()].filter(uid => uid !== 0 && !people.some(({ id }) => id === uid));
   run(
     xfsQuota(volume, [
-      limit('-u', '-d', defaultBytes),
-      ...strangers.slice(0, strangersMax).map(uid => limit('-u', uid, defaultBytes)),
-      ...people.map(({ id, bytes }) => limit('-u', id, bytes)),
+      limit('-u', '-d', Math.min(defaultBytes, takenAtOnceMax)),
+      ...strangers.slice(0, strangersMax).map(uid => ofPerson(uid, defaultBytes)),
+      ...people.map(({ id, bytes }) => ofPerson(id, bytes)),
       ...folders.map(({ id, bytes }) => limit('-p', id, bytes)),
     ]),
   );
@@ -74,6 +79,8 @@ export async function setQuotas(input: InputOf<'set-quotas'>, work: Work): Promi
   return null;
 }
 
+/** fallocate(2) is faster than any growth. This share of the free space is left for the others meanwhile. */
+const reserveShare = 0.1;
 /** A user's containers can own files under thousands of UIDs. */
 const strangersMax = 1000;
 

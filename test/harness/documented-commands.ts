@@ -58,6 +58,7 @@ export const runBy = {
   'faults/home/one-machine.test.ts': ['clusterctl home set replicated'],
   'faults/home/restores.test.ts': ['Back up the home folders', 'Restore files'],
   'faults/home/failover.test.ts': ['When a copy is lost'],
+  'faults/home/damage.test.ts': ['Repair the file system'],
   'faults/home/disks.test.ts': ['Compare the copies'],
   'faults/home/storage.test.ts': [
     'clusterctl user add cem --home /home/cem',
@@ -195,6 +196,7 @@ export const runBy = {
 /** The commands that no test takes from the pages, each with the reason. */
 export const notRun: Readonly<Record<string, string>> = {
   'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
+  'chattr -a': 'needs a folder; faults/home/failover.test.ts runs it on one',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
   'k3s certificate rotate-ca': 'the page warns against this command',

@@ -4,7 +4,11 @@
 /** What a copy has on its disk. */
 export interface Stored {
   readonly writes: Set<number>;
+  /** The size of the image. */
+  sizeGib: number;
   metadata: {
+    /** The size of the device; 0 until it is known. */
+    deviceGib: number;
     isConsistent: boolean;
     /** 0 for a copy that was just created. */
     generation: number;
@@ -19,6 +23,7 @@ export interface Stored {
 }
 
 export const newMetadata = (): Stored['metadata'] => ({
+  deviceGib: 0,
   isConsistent: false,
   generation: 0,
   bitmapBase: 0,
@@ -34,6 +39,10 @@ export interface Surroundings {
   unique(): number;
   /** Whether packets pass between the two devices now. */
   connects(a: Drbd, b: Drbd): boolean;
+  /** How long a resync of all blocks takes. */
+  fullResyncS(): number;
+  /** A resync begins, which must send this share of the writes. */
+  resyncs(share: number): void;
   /** A write has ended. */
   completed(device: Drbd, write: number, isConfirmed: boolean): void;
 }
@@ -58,7 +67,10 @@ export class Drbd {
   #sync: { readonly role: 'Source' | 'Target'; leftS: number } | undefined;
   /** The seconds that the present comparison still needs. */
   #compareS = 0;
-  finishedComparisons = 0;
+  #compareEnd = '';
+  /** The first sector of each piece that was compared to its end. */
+  readonly compared: number[] = [];
+  #compareStart = 0;
   kernelLog = '';
   #pending: number[] = [];
   #silentS = 0;
@@ -108,7 +120,7 @@ export class Drbd {
     if (connection === 'StandAlone' && !this.hasDisk && !this.isPrimary) return 'cs:Unconfigured';
     const isBusy = this.hangs && (this.isPrimary ? this : (peer ?? this)).#pending.length > 0;
     return `cs:${connection} ro:${role(this)}/${role(peer) ?? 'Unknown'} ds:${disk(this)}/${disk(peer) ?? 'DUnknown'} C ${this.isSuspended ? 's' : 'r'}-----
-    dw:${this.#transferredKib} dr:0 lo:${Number(isBusy)} oos:${4 * this.#metadata.bitmap.size}${this.#sync ? "\n\t[>...] sync'ed: 50.0%" : ''}`;
+    dw:${this.#transferredKib} dr:0 lo:${Number(isBusy)} oos:${4 * this.#metadata.bitmap.size}${this.#sync ? "\n\t[>...] sync'ed: 10.0%" : ''}`;
   }
 
   write(write: number): void {
@@ -125,15 +137,26 @@ export class Drbd {
     if (!this.hasDisk || !(this.#isUpToDate || isForced)) return false;
     this.isPrimary = true;
     Object.assign(this.#metadata, { isPrimary: true, isConsistent: true });
+    this.#metadata.deviceGib ||= this.stored.sizeGib;
     if (!peer?.hasDisk) this.#newGeneration();
     return true;
   }
 
   /** Returns false if DRBD refuses. */
-  verify(): boolean {
+  verify(start: number, stop: number): boolean {
     if (!this.peer || this.#sync || this.#compareS > 0) return false;
     this.#compareS = 60;
-    this.kernelLog += 'Starting Online Verify from sector 0\n';
+    this.#compareStart = start;
+    this.#compareEnd = `Online Verify reached sector ${stop}\n`;
+    this.kernelLog += `Starting Online Verify from sector ${start}\n`;
+    return true;
+  }
+
+  /** Returns false if DRBD refuses. */
+  resize(): boolean {
+    if (this.#sync || this.#compareS > 0) return false;
+    const both = this.peer ? [this, this.peer] : [this];
+    for (const each of both) each.#metadata.deviceGib = Math.min(...both.map(({ stored }) => stored.sizeGib));
     return true;
   }
 
@@ -177,8 +200,10 @@ export class Drbd {
       this.#unansweredS = peer.hangs && this.#pending.length > 0 ? this.#unansweredS + 1 : 0;
       if (this.#silentS >= this.#patienceS || this.#unansweredS >= knockOutS) this.#losePeer();
       else if (this.#sync?.role === 'Source' && this.#silentS === 0) this.#resync(peer, this.#sync);
-      else if (this.#compareS > 0 && this.#silentS === 0 && --this.#compareS === 0)
-        this.finishedComparisons += 1;
+      else if (this.#compareS > 0 && this.#silentS === 0 && --this.#compareS === 0) {
+        this.compared.push(this.#compareStart);
+        this.kernelLog += this.#compareEnd;
+      }
     }
     this.#replicate();
   }
@@ -234,8 +259,10 @@ export class Drbd {
     const both = [this, other];
     const verdict = both.every(each => each.hasDisk) ? Drbd.#compare(this, other) : 'refused';
     const target = typeof verdict === 'object' ? both.find(each => each !== verdict.source) : undefined;
+    const deviceGib = Math.min(this.stored.sizeGib, other.stored.sizeGib);
     const isRefused =
       verdict === 'refused' ||
+      both.some(each => each.#isUpToDate && each.#metadata.deviceGib > deviceGib) ||
       target?.isPrimary ||
       both.every(each => each.isPrimary) ||
       (verdict !== 'equal' && !verdict.source.#isUpToDate);
@@ -247,6 +274,7 @@ export class Drbd {
       each.peer = each === this ? other : this;
       each.isSuspended = false;
       each.#silentS = 0;
+      each.#metadata.deviceGib = deviceGib;
     }
     if (target && typeof verdict === 'object') verdict.source.#startResync(target, verdict.isFull);
   }
@@ -282,7 +310,9 @@ export class Drbd {
     own.history = [own.bitmapBase, ...own.history].filter(Boolean).slice(0, 2);
     own.bitmapBase = this.#around.unique();
     Object.assign(other, { isConsistent: false, generation: own.bitmapBase, bitmap: new Set(own.bitmap) });
-    this.#sync = { role: 'Source', leftS: isFull ? 20 : 4 };
+    const missing = [...own.bitmap].filter(write => !target.stored.writes.has(write));
+    this.#around.resyncs(missing.length / Math.max(1, this.stored.writes.size));
+    this.#sync = { role: 'Source', leftS: isFull ? this.#around.fullResyncS() : 4 };
     target.#sync = { role: 'Target', leftS: 0 };
   }
 
@@ -303,6 +333,7 @@ export class Drbd {
     });
     target.stored.metadata = {
       ...newMetadata(),
+      deviceGib: own.deviceGib,
       isConsistent: true,
       generation: own.generation,
       history: own.history,

@@ -16,6 +16,13 @@ export interface Mutant {
 const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
   'src/model/placement.ts': [
     {
+      name: 'storage: the volume grows while the room of a copy is unknown',
+      caughtBy: 'S133',
+      saying: 'outgrown',
+      from: 'memberOfUnknownRoom(view) ? (view.storage.volume?.sizeGib ?? 0) : capacityGib(view)',
+      to: 'capacityGib(view)',
+    },
+    {
       name: 'status counts on a standby that cannot serve',
       caughtBy: 'S130',
       saying: 'I29',
@@ -476,8 +483,17 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       name: 'storage: a disk with the wrong stamp counts as the copy',
       caughtBy: 'S95',
       saying: 'I25',
-      from: "stamp: isRight ? rightStamp : 'wrong'",
-      to: 'stamp: rightStamp',
+      from: 'if (stamps.includes(copy.stamp)) return rightStamp;',
+      to: 'return rightStamp;',
+    },
+  ],
+  'src/controllers/homes/copy-offer.ts': [
+    {
+      name: 'storage: the room of a replaced copy counts as taken',
+      caughtBy: 'S134',
+      saying: 'I26',
+      from: 'await reusableImage(host, view, disk)',
+      to: 'undefined',
     },
   ],
   'src/controllers/homes/copy-plan.ts': [

@@ -230,8 +230,8 @@ scenario('S132: status names the real cause of trouble with the copies', 3, asyn
     'home-no-failover',
   ]);
   assert.deepEqual(await alarmsAfter(() => others.map(each => each.files.delete('/etc/exports'))), []);
-  assert.deepEqual(await alarmsAfter(() => (server.isShutDown = true)), ['volume-shut-down']);
-  assert.deepEqual(await alarmsAfter(() => (server.isShutDown = false)), []);
+  assert.deepEqual(await alarmsAfter(() => (server.isShutDown = true)), []);
+  assert.ok(server.isServing && !server.isShutDown, 'the volume was not mounted again');
   const images = [...server.files.keys()].filter(path => path.endsWith('/files.img'));
   assert.deepEqual(await alarmsAfter(() => images.map(path => server.files.delete(path))), ['copy-deleted']);
   assert.ok(server.isServing && images.every(path => !server.files.has(path)));

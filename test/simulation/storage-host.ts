@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { confMark } from '../../src/host/file-text.ts';
 import { homeMountUnit } from '../../src/host/home-mount.ts';
 import type { Outcome, RunOptions } from '../../src/host/host.ts';
+import { volumeFolder } from '../../src/integrations/nfs/server.ts';
 import { copiesFolder } from '../../src/model/home.ts';
 import { MemoryHost, type Program } from '../unit/host/memory-host.ts';
 import { Drbd, newMetadata, type Stored, type Surroundings } from './drbd.ts';
@@ -13,9 +14,13 @@ export interface Happenings extends Surroundings {
   step(): Promise<void>;
   /** Resolves with false if a write of this machine to /cluster gets no answer. */
   probe(): Promise<boolean>;
+  /** The file system on the volume, whichever copy has it. */
+  readonly fileSystem: { sizeGib: number; usedGib: number };
 }
 
-const sizeGib = 4;
+const gib = 2 ** 30;
+/** The system keeps a tenth of its disk. */
+const diskGib = 100;
 const failed = (stderr: string) => ({ exitCode: 1, stdout: '', stderr });
 
 /** All copies are on one disk, and use one of the two devices at a time. */
@@ -28,8 +33,12 @@ export class StorageHost extends MemoryHost {
   hasLostDisk = false;
   isServing = false;
   isMuted = false;
-  /** Whether XFS has shut the volume down. Only the agent sees that here. */
+  /** Whether XFS has shut the volume down, until it is unmounted. Only the agent sees that here. */
   isShutDown = false;
+  /** The room on the disk that the copies may take together. */
+  roomGib = 5;
+  /** Whether writes to an image can be synchronous after the next boot. */
+  kernel = '6.12';
   #minor = '';
   #boots = 0;
   readonly #loops = new Set<string>();
@@ -41,21 +50,16 @@ export class StorageHost extends MemoryHost {
     this.put('/proc/filesystems', 'nfsd xfs');
     this.put('/proc/self/mounts', 'server:/ /cluster nfs4 rw 0 0');
     this.put(homeMountUnit, confMark);
-    for (const name of ['loop0', 'drbd140', 'drbd141'])
-      this.put(`/sys/block/${name}/size`, `${sizeGib * 2 ** 21}`);
+    this.put('/sys/block/loop0/loop/dio', '1');
     this.folders.set(copiesFolder, { mode: 0o700 });
-    this.freeBytes = 50 * 2 ** 30;
     const programs: Readonly<Record<string, Program>> = {
       drbdsetup: args => (this.#drbdsetup(args) ? {} : failed('State change failed')),
       drbdmeta: args => this.#drbdmeta(args),
-      fallocate: args => {
-        this.put(args.at(-1) ?? '', '');
-        return {};
-      },
+      fallocate: args => this.#fallocate(args),
       findmnt: () => ({ stdout: '/dev/nvme0n1p2' }),
       journalctl: () => ({ stdout: this.device?.kernelLog ?? '' }),
       lsblk: () => ({ stdout: '0 0' }),
-      ln: ([, , link = '']) => {
+      ln: ([, link = '']) => {
         this.put(link, '');
         return {};
       },
@@ -68,17 +72,29 @@ export class StorageHost extends MemoryHost {
         for (const folder of args.slice(2)) this.#delete(folder);
         return {};
       },
-      stat: ([format]) =>
-        this.isShutDown && format === '--format=%i'
-          ? failed('stat: cannot statx: Input/output error')
-          : {
-              stdout:
-                { '--format=%b %B': `${sizeGib} ${2 ** 30}`, '--format=%Y': '1700000000' }[format ?? ''] ??
-                '',
-            },
+      stat: ([format, file = '']) => ({
+        stdout:
+          { '--format=%b %B': `${this.#storedOf(file)?.sizeGib ?? 0} ${gib}`, '--format=%Y': '1700000000' }[
+            format ?? ''
+          ] ?? '',
+      }),
+      xfs_growfs: () => {
+        this.#happenings.fileSystem.sizeGib = this.device?.stored.metadata.deviceGib ?? 0;
+        return {};
+      },
       systemctl: args => this.#systemctl(args),
     };
-    for (const name of ['chattr', 'conntrack', 'mkfs.xfs', 'rpc.nfsd', 'sync', 'tee', 'touch', 'truncate'])
+    for (const name of [
+      'chattr',
+      'conntrack',
+      'dd',
+      'mkfs.xfs',
+      'rpc.nfsd',
+      'sync',
+      'tee',
+      'touch',
+      'truncate',
+    ])
       this.programs.set(name, () => ({}));
     for (const [name, program] of Object.entries(programs)) this.programs.set(name, program);
   }
@@ -90,8 +106,10 @@ export class StorageHost extends MemoryHost {
   ): Promise<Outcome> {
     const [name = '', ...rest] = commandOf(program, args);
     const boot = this.#boots;
+    const input = /StandardInputData=(\S+)/.exec(args.join(' '))?.[1];
+    if (name === 'tee' && input) this.put(rest[0] ?? '', atob(input));
     this.commands.length = 0;
-    if (name === 'dd')
+    if (name === 'dd' && !rest.join().includes(copiesFolder))
       return (await this.#happenings.probe()) ? super.run('tee', []) : { ...failed(''), exitCode: -1 };
     if (['drbdsetup', 'drbdmeta', 'systemctl', 'rm', 'nft'].includes(name) && rest[0] !== 'list')
       await this.#happenings.step();
@@ -111,7 +129,59 @@ export class StorageHost extends MemoryHost {
         `version: 8.4.11\n${this.#minor && `${this.#minor}: ${this.device?.text ?? 'cs:Unconfigured'}`}`,
       );
     if (path === '/proc/net/rpc/nfsd') this.put(path, `th ${Number(this.isServing)}`);
+    if (path === '/proc/sys/kernel/osrelease') this.put(path, this.kernel);
+    const [loop] = [...this.#loops];
+    if (path === '/sys/block/loop0/size')
+      this.put(path, `${(this.#storedOf(loop ?? '')?.sizeGib ?? 0) * 2 ** 21}`);
+    if (/^\/sys\/block\/drbd\d+\/size$/.test(path))
+      this.put(path, `${(this.device?.stored.metadata.deviceGib ?? 0) * 2 ** 21}`);
     return super.readFile(path);
+  }
+
+  override async versionOf(path: string): Promise<string> {
+    if (path === volumeFolder && this.isShutDown)
+      throw Object.assign(new Error('i/o error'), { code: 'EIO' });
+    return super.versionOf(path);
+  }
+
+  override async sizeOf(folder: string) {
+    if (folder !== volumeFolder) return super.sizeOf(folder);
+    return this.isServing
+      ? { bytes: this.#happenings.fileSystem.sizeGib * gib, freeInodeShare: 1 }
+      : undefined;
+  }
+
+  override async roomIn(folder: string): Promise<number | undefined> {
+    const { sizeGib, usedGib } = this.#happenings.fileSystem;
+    if (folder === volumeFolder) return this.isServing ? Math.max(0, sizeGib - usedGib) * gib : undefined;
+    return this.folders.has(folder) ? this.#freeGib * gib : undefined;
+  }
+
+  override async rename(from: string, to: string): Promise<void> {
+    const stored = this.stored.get(from);
+    if (stored && this.stored.delete(from)) this.stored.set(to, stored);
+    await super.rename(from, to);
+  }
+
+  get #freeGib(): number {
+    return this.stored.values().reduce((free, { sizeGib }) => free - sizeGib, diskGib / 10 + this.roomGib);
+  }
+
+  #storedOf = (file: string) => this.stored.get(dirname(file));
+
+  #fallocate(args: readonly string[]): Partial<Outcome> {
+    const file = args.at(-1) ?? '';
+    this.put(file, '');
+    const sizeGib = Number(/--length=(\d+)GiB/.exec(args.join(' '))?.[1] ?? 0);
+    const stored = this.stored.getOrInsert(dirname(file), {
+      writes: new Set(),
+      sizeGib: 0,
+      metadata: newMetadata(),
+    });
+    if (sizeGib - stored.sizeGib > this.#freeGib) return failed('No space left on device');
+    stored.sizeGib = Math.max(stored.sizeGib, sizeGib);
+    this.#happenings.fileSystem.sizeGib ||= sizeGib;
+    return {};
   }
 
   override pause(durationMs = 0): Promise<void> {
@@ -124,7 +194,7 @@ export class StorageHost extends MemoryHost {
     this.#loops.clear();
     this.#minor = '';
     this.device = undefined;
-    this.isServing = this.isMuted = false;
+    this.isServing = this.isMuted = this.isShutDown = false;
   }
 
   breakDisk(): void {
@@ -163,11 +233,11 @@ export class StorageHost extends MemoryHost {
   #drbdmeta(args: readonly string[]): Partial<Outcome> {
     if (this.isDiskBroken) return failed('Input/output error');
     if (args.includes('apply-al')) return {};
-    const folder = dirname(args[3] ?? '').replace(/\.new$/, '');
-    const { writes = new Set<number>(), metadata } = this.stored.get(folder) ?? {};
+    const stored = this.#storedOf(args[3] ?? '');
+    if (!stored) return failed('No such file or directory');
     if (args.includes('dstate'))
-      return { stdout: `${metadata?.isConsistent ? 'Consistent' : 'Inconsistent'}\n` };
-    this.stored.set(folder, { writes, metadata: newMetadata() });
+      return { stdout: `${stored.metadata.isConsistent ? 'Consistent' : 'Inconsistent'}\n` };
+    stored.metadata = newMetadata();
     return {};
   }
 
@@ -196,7 +266,9 @@ export class StorageHost extends MemoryHost {
     if (verb === 'down') this.device = undefined;
     if (verb === 'disk-options') device.isFenced = args.includes('--fencing=resource-and-stonith');
     if (verb === 'connect') device.secret = args.at(-1);
-    if (verb === 'verify') return device.verify();
+    if (verb === 'verify')
+      return device.verify(Number(args[1]?.split('=')[1]), Number(args[2]?.split('=')[1]));
+    if (verb === 'resize') return device.resize();
     if (verb === 'resume-io') device.resume();
     if (verb === 'detach') device.loseDisk();
     return true;
@@ -206,6 +278,7 @@ export class StorageHost extends MemoryHost {
     if (verb !== 'start' && verb !== 'stop') return {};
     if (verb === 'start' && !this.device?.isPrimary) return failed('cannot mount the volume');
     this.isServing = verb === 'start';
+    this.isShutDown &&= this.isServing;
     for (const path of units.map(unit => `/run/systemd/units/invocation:${unit}`))
       if (this.isServing) this.put(path, '');
       else this.files.delete(path);

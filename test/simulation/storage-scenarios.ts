@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import { drainMember, resumeMember } from '../../src/agent/handlers/availability.ts';
 import { compareCopies, useCopy } from '../../src/agent/handlers/home-copies.ts';
-import { replacedAfterMs } from '../../src/model/placement.ts';
+import { replacedAfterMs } from '../../src/model/volume-sizes.ts';
 import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';
 import { StorageWorld } from './storage-world.ts';
 
 const minuteMs = 60_000;
+const forFans = { reason: 'fans', requeue: false, requeueAfterMs: 0 };
 
 class Trial extends StorageWorld {
   /** Images of the disks of machines that were off, with the stamp that each had. */
@@ -72,6 +73,9 @@ class Trial extends StorageWorld {
       () => cut(this.pick(world.others(machine))),
       () => this.#breakDisk(machine, forMs),
     ];
+    // So the volume grows during some of the faults.
+    this.fileSystem.usedGib = this.fileSystem.sizeGib * random();
+    for (const each of machines) this.hostOf(each).roomGib += 1;
     this.pick(faults)();
   }
 
@@ -277,7 +281,8 @@ scenario('S97: an interrupted comparison goes on, and does not count as finished
   const trial = await Trial.formed(seed);
   const { world, server, standby } = trial;
   const device = trial.hostOf(server).device ?? assert.fail();
-  for (const [count, isSeenByAgent] of [true, false].entries()) {
+  const pieces = [0, 1, 2, 3].map(gib => gib * 2 ** 21);
+  for (const isSeenByAgent of [true, false]) {
     await trial.request(server, admin => compareCopies(admin, { start: true }));
     await world.runUntil(() => device.text.includes('VerifyS'), 10 * minuteMs, 'a comparison');
     if (!isSeenByAgent) trial.killAgent(server, minuteMs);
@@ -290,9 +295,14 @@ scenario('S97: an interrupted comparison goes on, and does not count as finished
     }
     world.network.healAll();
     await world.runUntil(() => trial.volume?.comparedAtMs !== 0, 15 * minuteMs, 'the end of the comparison');
-    assert.equal(device.finishedComparisons, count + 1);
+    assert.deepEqual(device.compared.splice(0), pieces);
     await trial.finish();
   }
+  await trial.request(server, admin => compareCopies(admin, { start: true }));
+  await world.runUntil(() => trial.volume?.comparedGib === 2, 10 * minuteMs, 'two pieces');
+  await trial.request(server, admin => drainMember(admin, { member: server.name, ...forFans }));
+  await world.runUntil(() => trial.volume?.comparedAtMs !== 0, 15 * minuteMs, 'the end of the comparison');
+  assert.deepEqual(trial.hostOf(standby).device?.compared, pieces.slice(2));
   return world;
 });
 
@@ -304,7 +314,7 @@ scenario('S98: a server that leaves its standby holds no write back, and is fenc
   const voter = world.leader() ?? assert.fail();
   const [other = assert.fail()] = world.others(voter);
   const host = trial.hostOf(other);
-  const drain = { member: voter.name, reason: 'fans', requeue: false, requeueAfterMs: 0 };
+  const drain = { member: voter.name, ...forFans };
   trial.onStep = () => {
     if (host.device?.isSuspended) world.fail('the server has suspended its device');
   };
@@ -329,4 +339,148 @@ scenario('S98: a server that leaves its standby holds no write back, and is fenc
     assert.ok(host.device?.isFenced, 'I25: the server would go on without a current standby');
   }
   return await trial.finish();
+});
+
+scenario(
+  'S133: the volume never outgrows the disk of a standby that reboots, or whose agent restarts',
+  3,
+  async seed => {
+    const trial = await Trial.formed(seed, 3);
+    const { world, server, standby, fileSystem } = trial;
+    for (const each of world.others(server)) trial.hostOf(each).roomGib = 6;
+    trial.hostOf(server).roomGib = 50;
+    fileSystem.usedGib = 5.9;
+    await world.runUntil(() => fileSystem.sizeGib === 6, 5 * minuteMs, 'growth');
+    for (const strike of [
+      () => trial.killAgent(standby, 10_000),
+      () => trial.powerOff(standby, 2 * minuteMs),
+    ]) {
+      strike();
+      await world.run(4 * minuteMs);
+      assert.equal(trial.volume?.sizeGib, 6, 'the volume has outgrown the standby');
+      await trial.finish();
+    }
+    // The room goes between the report and the reservation, and the standby then reboots.
+    trial.hostOf(standby).roomGib = 40;
+    await world.runUntil(() => (trial.volume?.sizeGib ?? 0) > 6, 5 * minuteMs, 'the decision to grow');
+    trial.hostOf(standby).roomGib = 6;
+    trial.powerOff(standby, 2 * minuteMs);
+    await world.run(4 * minuteMs);
+    return await trial.finish();
+  },
+);
+
+scenario(
+  'S134: a replaced copy that returns does not block its own member, and saves the transfer',
+  3,
+  async seed => {
+    const trial = await Trial.formed(seed, 5);
+    const { world, standby: first } = trial;
+    await world.run(30 * minuteMs);
+    trial.fullResyncS = 300;
+    trial.fileSystem.usedGib = 1;
+    trial.powerOff(first);
+    await world.runUntil(() => trial.standby !== first, 2 * replacedAfterMs, 'a new standby');
+    const second = trial.standby;
+    for (const each of world.others(first))
+      if (each !== second && each !== trial.server) trial.hostOf(each).roomGib = 0;
+    await world.runUntil(() => trial.hostOf(second).device?.peer !== undefined, 2 * minuteMs, 'a resync');
+    trial.powerOff(second);
+    trial.powerOn(first);
+    await world.runUntil(
+      () => trial.standby === first,
+      5 * minuteMs,
+      'I26: the first standby gets the copy back',
+    );
+    await trial.finish();
+    assert.ok(trial.resentShare < 0.5, `${trial.resentShare} of the files were sent`);
+    trial.powerOn(second);
+    await world.runUntil(
+      () => trial.hostOf(second).stored.size === 0,
+      5 * minuteMs,
+      'the unfinished copy is deleted',
+    );
+    return world;
+  },
+);
+
+scenario(
+  'S135: two machines are shut down in turn, and the one that stopped last is needed',
+  4,
+  async seed => {
+    const trial = new Trial(seed, 2);
+    const { world } = trial;
+    world.bootAll();
+    await trial.untilServed(5 * minuteMs);
+    const otherOf = (machine: Machine) => world.others(machine)[0] ?? assert.fail();
+    for (let round = 0; round < 5; round++) {
+      const machine = trial.pick(world.machines);
+      await world.run(minuteMs * world.random());
+      await trial.shutDown(machine);
+      await trial.untilServer(otherOf(machine), 10_000);
+      await world.runUntil(() => otherOf(machine).leads, 10_000, 'the other machine leads');
+      await world.run(5 * minuteMs * world.random());
+      trial.powerOn(machine);
+      await trial.finish();
+    }
+    const first = trial.pick(world.machines);
+    await trial.shutDown(first);
+    await world.run(minuteMs);
+    await trial.shutDown(otherOf(first));
+    trial.powerOn(first);
+    await trial.assertPaused(5 * minuteMs);
+    const voters = first.agent?.view().nodes.filter(({ standing }) => standing === 'voter');
+    assert.deepEqual(
+      voters?.map(({ id }) => id),
+      [otherOf(first).id],
+    );
+    trial.powerOn(otherOf(first));
+    await trial.finish();
+    await world.runUntil(
+      () => Object.keys(first.agent?.state.drains ?? {}).length === 0,
+      minuteMs,
+      'I22: no drain stays',
+    );
+    return world;
+  },
+);
+
+scenario('S136: a standby with a stamp that the log has never seen is kept', 2, async seed => {
+  const trial = await Trial.formed(seed);
+  const { standby } = trial;
+  const host = trial.hostOf(standby);
+  trial.powerOff(standby, minuteMs);
+  for (const path of [...host.files.keys()].filter(each => each.includes('/stamp-')))
+    await host.rename(path, `${path}0`);
+  const before = structuredClone(host.stored);
+  await trial.world.run(2 * minuteMs);
+  await trial.finish();
+  for (const [folder, { writes }] of before) assert.deepEqual(host.stored.get(folder)?.writes, writes);
+  return trial.world;
+});
+
+scenario('S137: the copies meet again after one has booted a kernel that needs flushes', 2, async seed => {
+  const trial = await Trial.formed(seed);
+  const { world, server, standby } = trial;
+  const cache = `/sys/block/drbd${140 + (trial.volume?.server.deviceIndex ?? 0)}/queue/write_cache`;
+  const host = trial.hostOf(server);
+  host.put(cache, 'write back');
+  for (const [kernel, wanted] of [
+    ['5.15', 'write back'],
+    ['6.8', 'write through'],
+  ] as const) {
+    await world.run(2 * minuteMs);
+    trial.hostOf(standby).kernel = kernel;
+    trial.powerOff(standby, 30_000);
+    await world.runUntil(
+      () => trial.hostOf(standby).device?.peer !== undefined,
+      5 * minuteMs,
+      'a connection',
+    );
+    if (kernel === '5.15') assert.equal(host.text(cache), wanted, 'I25: the standby gets no flushes');
+    await trial.finish();
+    await world.run(2 * minuteMs);
+    assert.equal(host.text(cache), wanted);
+  }
+  return world;
 });

@@ -8,6 +8,7 @@ import { noCaller } from '../../src/agent/request/caller.ts';
 import { decide } from '../../src/agent/request/decide.ts';
 import type { AdminContext } from '../../src/agent/request/handler.ts';
 import { Refusal } from '../../src/agent/request/refusal.ts';
+import { Shutdown } from '../../src/agent/shutdown.ts';
 import { CopyRole } from '../../src/controllers/homes/copy-role.ts';
 import { homeRequests } from '../../src/controllers/homes/requests.ts';
 import { homeAnswerTimeoutMs } from '../../src/host/limits.ts';
@@ -23,12 +24,17 @@ import { World } from './world.ts';
 export class StorageWorld {
   readonly world: World;
   readonly confirmed: number[] = [];
+  readonly fileSystem = { sizeGib: 0, usedGib: 0 };
+  fullResyncS = 20;
+  /** The share of the writes that the last resync had to send. */
+  resentShare = 0;
   /** Runs at each command and each proposal of an agent. */
   onStep: (machine: Machine) => void = () => {};
   readonly #off = new Set<Machine>();
   /** Counts the crashes of each machine's agent, which cancel an earlier restart. */
   readonly #crashes = new Map<Machine, number>();
   readonly #agents = new Map<Machine, PromiseWithResolvers<Agent>>();
+  readonly #shutdowns = new Map<Machine, Shutdown>();
   readonly #clients = new Map<string, string>();
   /** How many of the confirmed writes each content was seen to have. */
   readonly #checked = new WeakMap<object, number>();
@@ -74,6 +80,19 @@ export class StorageWorld {
     this.world.network.power(machine.address, false);
     this.#crash(machine, forMs, () => this.powerOn(machine));
     this.hostOf(machine).reboot();
+  }
+
+  /** A plain poweroff. Resolves when the machine is off. */
+  async shutDown(machine: Machine): Promise<void> {
+    let isDone = false;
+    void this.#shutdowns
+      .get(machine)
+      ?.handOver()
+      .then(() => {
+        isDone = true;
+      });
+    await this.world.runUntil(() => isDone, 120_000, 'the end of the handover');
+    this.powerOff(machine);
   }
 
   powerOn(machine: Machine): void {
@@ -177,6 +196,11 @@ export class StorageWorld {
         return a !== undefined && b !== undefined && this.#reaches(a, b);
       },
       completed: (...args) => this.#completed(this.#named(name), ...args),
+      fileSystem: this.fileSystem,
+      fullResyncS: () => this.fullResyncS,
+      resyncs: share => {
+        this.resentShare = share;
+      },
       pause: this.#pause,
       step: () => this.#step(this.#named(name)),
       probe: async () => {
@@ -193,6 +217,7 @@ export class StorageWorld {
     const started = Promise.withResolvers<Agent>();
     this.#agents.set(machine, started);
     const admin = started.promise.then(agent => this.#adminOf(machine, agent));
+    void admin.then(context => this.#shutdowns.set(machine, new Shutdown(context)));
     const role = new CopyRole({
       view: async () => (await started.promise).view(),
       catchUp: async () => (await catchUp(await admin)).refused === undefined,

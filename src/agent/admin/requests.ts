@@ -26,6 +26,7 @@ import { leaveCluster, renameMember } from '../handlers/departures.ts';
 import { sendEvents, watch } from '../handlers/events.ts';
 import { healthOf } from '../handlers/health.ts';
 import { compareCopies, useCopy } from '../handlers/home-copies.ts';
+import { planRepair, repairVolume } from '../handlers/home-repair.ts';
 import { checkDisk, homeUsageOf, moveDisk, repairProject } from '../handlers/homes.ts';
 import { invite, tailnetGrants } from '../handlers/invite.ts';
 import { getJob, getLoad, listJobs } from '../handlers/job-reports.ts';
@@ -144,6 +145,8 @@ export const requests: {
   MoveDisk: ['administrator', moveDisk],
   UseCopy: ['administrator', useCopy],
   CompareCopies: ['administrator', compareCopies],
+  PlanRepair: ['administrator', planRepair],
+  RepairVolume: ['administrator', repairVolume],
   SaveSnapshot: ['administrator', saveSnapshot],
   ListSnapshots: ['administrator', listSnapshots],
   ListDatastores: ['administrator', listDatastores],

@@ -9,6 +9,7 @@ import { version } from '../../api/version.ts';
 import { type Host, realHost } from '../../host/host.ts';
 import { trimMemory } from '../../host/libc.ts';
 import { evictUsers } from '../../host/port-holders.ts';
+import { isSystemStopping } from '../../host/systemd.ts';
 import { addressOf, hostOf, isLoopbackAddress, portOf } from '../address.ts';
 import { clearAdminSocket, serveAdmin } from '../admin/admin-socket.ts';
 import { peerHandlers } from '../admin/peer-requests.ts';
@@ -38,6 +39,7 @@ import { stateHandlers } from '../replication/state-service.ts';
 import { noCaller } from '../request/caller.ts';
 import type { AdminContext } from '../request/handler.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
+import { Shutdown } from '../shutdown.ts';
 import { exitCode, IdentityConflict, StartError } from '../start-error.ts';
 import { ensureDataFolder, openStores } from '../storage/data-folder.ts';
 import { readIfThere, writeDurably } from '../storage/durable-file.ts';
@@ -109,6 +111,7 @@ export async function start(config: Config): Promise<number> {
   recordHistory(agent);
   followSchedule(admin);
   runOperations(agent, operationContextOf(admin));
+  const shutdown = new Shutdown(admin);
   onStarted(parts);
   const closeAdmin = await serveAdmin(admin, values['admin.socket']);
   const { close: closePages } = await pages;
@@ -123,6 +126,7 @@ export async function start(config: Config): Promise<number> {
     await closeAfter(error, values.dataDir, transport);
     throw error;
   });
+  if (!isOnLoopback && (await isSystemStopping(node.host))) await shutdown.handOver();
   tailnet?.close();
   const limit = setTimeout(() => {
     const problem = `could not stop within ${stopTimeoutMs / 1000} s; exiting now, which the other members may treat as a crash`;

@@ -4,6 +4,7 @@ import type { MemberAdvice } from '../../election/messages.ts';
 import { isEnded, isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { MembershipEffect } from '../../membership/messages.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
+import { reasonsOf, shutdownOwner } from '../../model/state/drains.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { failedTogetherMin, failedTogetherMs, quietNoticeMs, stallReportMs } from '../limits.ts';
 import type { ServiceReconciler } from '../loops/service-reconciler.ts';
@@ -175,6 +176,7 @@ function adviceFrom(record: MemberRecord, cluster: ClusterState): MemberAdvice {
     isServing: record.services.some(({ token, state: its }) => token > 0 && its !== 'released'),
     site: tags.site ?? '',
     isTransient: isLaptop({ tags }),
+    isShuttingDown: shutdownOwner in reasonsOf(cluster.drains[record.id]),
     ...(Object.keys(record.tags).length > 0 && { tags: record.tags }),
     alive: isReachable(state),
     gone: state === 'dead' || state === 'left',

@@ -16,7 +16,7 @@ interface Choice {
   readonly change?: StorageChange;
 }
 
-function volumeIn({ storage }: ClusterView): Volume {
+export function volumeIn({ storage }: ClusterView): Volume {
   if (!storage.volume)
     throw rejected('no-role', 'the shared folders are not stored on the members: see "clusterctl home set"');
   return storage.volume;
@@ -31,9 +31,7 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun,
   const volume = volumeIn(view);
   if (needsRecovery && member.id !== view.self.id)
     throw rejected('no-quorum', `the cluster has no leader: run this command on ${member.name}`);
-  const { effects, change } = isServed(view)
-    ? repair(view, volume, member)
-    : await rescue(admin, view, member, needsRecovery);
+  const { effects, change } = await choose(admin, view, member, needsRecovery);
   if (needsRecovery) {
     const lost = view.nodes.filter(each => each.standing === 'voter' && !isHere(each)).map(each => each.name);
     const recovery = `recover the cluster from this machine, without ${lost.join(' and ')}. A voter that returns must then join as a new machine`;
@@ -44,6 +42,28 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun,
   if (change && !dryRun) await decide(admin, { kind: 'change-storage', from: view.storage.version, change });
   return { effects: [...effects], isServed: isServed(view) && volume.server.node === member.id };
 };
+
+async function choose(
+  admin: AdminContext,
+  view: ClusterView,
+  member: ViewNode,
+  needsRecovery: boolean,
+): Promise<Choice> {
+  const volume = volumeIn(view);
+  const holder = volume.isStandbyHeld ? memberAt(view, volume.standby) : undefined;
+  if (holder && member.id === volume.server.node)
+    return {
+      effects: [`keep the repaired files, and overwrite those from before the repair on ${holder.name}`],
+      change: { kind: 'accept-repair' },
+    };
+  if (holder?.id === member.id) return await rescue(admin, view, member, needsRecovery);
+  if (isServed(view)) return repair(view, volume, member);
+  const server = memberAt(view, volume.server);
+  if (!server || !isHere(server) || storageReport(server)?.state === 'failing')
+    return await rescue(admin, view, member, needsRecovery);
+  if (server.id === member.id) return { effects: [] };
+  throw unavailable('needed', `${server.name} has the current copy, and is about to serve it`);
+}
 
 /** The copy that is not chosen becomes stale, and its resync overwrites the blocks that differ. */
 function repair(view: ClusterView, { server, standby, isStandbyCurrent }: Volume, member: ViewNode): Choice {
@@ -69,10 +89,6 @@ async function rescue(
 ): Promise<Choice> {
   const volume = volumeIn(view);
   const server = memberAt(view, volume.server);
-  if (server && isHere(server) && storageReport(server)?.state !== 'failing') {
-    if (server.id === member.id) return { effects: [] };
-    throw unavailable('needed', `${server.name} has the current copy, and is about to serve it`);
-  }
   const copies = everyCopyOf(volume).filter(({ node }) => node === member.id);
   if (copies.length === 0) throw rejected('no-role', `${member.name} has no copy of the shared folders`);
   const checked = await Promise.all(
@@ -110,10 +126,11 @@ export const compareCopies: Handler<'CompareCopies'> = async (admin, { start }) 
   const volume = volumeIn(view);
   const server = memberAt(view, volume.server);
   const standby = memberAt(view, volume.standby);
-  if (!server || !standby || !isServed(view) || (start && !volume.isStandbyCurrent))
+  // A comparison outlasts a handover.
+  if (!server || !standby || (start && !(isServed(view) && volume.isStandbyCurrent)))
     throw unavailable('needed', 'the shared folders do not have two current copies: run "clusterctl status"');
-  const { comparedPercent, differingKib = 0 } = statusOf(server);
-  const isRunning = volume.comparedAtMs === 0 || comparedPercent !== undefined;
+  const { differingKib = 0 } = statusOf(server);
+  const isRunning = volume.comparedAtMs === 0;
   const starts = start && !isRunning && differingKib === 0;
   if (starts)
     await decide(admin, {
@@ -122,7 +139,9 @@ export const compareCopies: Handler<'CompareCopies'> = async (admin, { start }) 
       change: { kind: 'compared', atMs: 0 },
     });
   const names = { server: server.name, standby: standby.name };
-  if (isRunning || starts) return { ...names, isRunning: true, percent: comparedPercent ?? 0 };
+  if (starts) return { ...names, isRunning: true, percent: 0 };
+  if (isRunning)
+    return { ...names, isRunning, percent: Math.floor((100 * volume.comparedGib) / volume.sizeGib) };
   // The server's report may be from before the end.
   const { kib, files, areAllFiles } = await askMember(admin, server, 'home.differences', null);
   return { ...names, differingBytes: 1024 * kib, files: [...files], areAllFiles };

@@ -27,7 +27,7 @@ export async function homeUsageOf(admin: AdminContext, isRecent: boolean): Promi
 }
 
 /** @throws Refusal */
-function serverIn(view: ClusterView): ViewNode {
+export function serverIn(view: ClusterView): ViewNode {
   const server = memberAt(view, view.storage.volume?.server);
   if (!server || !isHere(server))
     throw unavailable(

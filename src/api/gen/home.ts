@@ -11,6 +11,10 @@ import type { HomeFolder as _clusteros_v1_HomeFolder, HomeFolder__Output as _clu
 import type { HomeServiceClient as _clusteros_v1_HomeServiceClient, HomeServiceDefinition as _clusteros_v1_HomeServiceDefinition } from './clusteros/v1/HomeService.ts';
 import type { MoveDiskRequest as _clusteros_v1_MoveDiskRequest, MoveDiskRequest__Output as _clusteros_v1_MoveDiskRequest__Output } from './clusteros/v1/MoveDiskRequest.ts';
 import type { MoveDiskResponse as _clusteros_v1_MoveDiskResponse, MoveDiskResponse__Output as _clusteros_v1_MoveDiskResponse__Output } from './clusteros/v1/MoveDiskResponse.ts';
+import type { PlanRepairRequest as _clusteros_v1_PlanRepairRequest, PlanRepairRequest__Output as _clusteros_v1_PlanRepairRequest__Output } from './clusteros/v1/PlanRepairRequest.ts';
+import type { PlanRepairResponse as _clusteros_v1_PlanRepairResponse, PlanRepairResponse__Output as _clusteros_v1_PlanRepairResponse__Output } from './clusteros/v1/PlanRepairResponse.ts';
+import type { RepairVolumeRequest as _clusteros_v1_RepairVolumeRequest, RepairVolumeRequest__Output as _clusteros_v1_RepairVolumeRequest__Output } from './clusteros/v1/RepairVolumeRequest.ts';
+import type { RepairVolumeResponse as _clusteros_v1_RepairVolumeResponse, RepairVolumeResponse__Output as _clusteros_v1_RepairVolumeResponse__Output } from './clusteros/v1/RepairVolumeResponse.ts';
 import type { UseCopyRequest as _clusteros_v1_UseCopyRequest, UseCopyRequest__Output as _clusteros_v1_UseCopyRequest__Output } from './clusteros/v1/UseCopyRequest.ts';
 import type { UseCopyResponse as _clusteros_v1_UseCopyResponse, UseCopyResponse__Output as _clusteros_v1_UseCopyResponse__Output } from './clusteros/v1/UseCopyResponse.ts';
 
@@ -31,6 +35,10 @@ export interface ProtoGrpcType {
       HomeService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_HomeServiceClient> & { service: _clusteros_v1_HomeServiceDefinition }
       MoveDiskRequest: MessageTypeDefinition<_clusteros_v1_MoveDiskRequest, _clusteros_v1_MoveDiskRequest__Output>
       MoveDiskResponse: MessageTypeDefinition<_clusteros_v1_MoveDiskResponse, _clusteros_v1_MoveDiskResponse__Output>
+      PlanRepairRequest: MessageTypeDefinition<_clusteros_v1_PlanRepairRequest, _clusteros_v1_PlanRepairRequest__Output>
+      PlanRepairResponse: MessageTypeDefinition<_clusteros_v1_PlanRepairResponse, _clusteros_v1_PlanRepairResponse__Output>
+      RepairVolumeRequest: MessageTypeDefinition<_clusteros_v1_RepairVolumeRequest, _clusteros_v1_RepairVolumeRequest__Output>
+      RepairVolumeResponse: MessageTypeDefinition<_clusteros_v1_RepairVolumeResponse, _clusteros_v1_RepairVolumeResponse__Output>
       UseCopyRequest: MessageTypeDefinition<_clusteros_v1_UseCopyRequest, _clusteros_v1_UseCopyRequest__Output>
       UseCopyResponse: MessageTypeDefinition<_clusteros_v1_UseCopyResponse, _clusteros_v1_UseCopyResponse__Output>
     }

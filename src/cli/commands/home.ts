@@ -10,6 +10,7 @@ import { changeConfig, configOf } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { useCopy, verify } from './home-copies.ts';
+import { repair } from './home-repair.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
@@ -80,13 +81,25 @@ export function addHome(program: Verb): void {
   home
     .verb('verify', 'Compare the two copies of the shared folders now.', detailFormats, homeTimeoutMsDefault)
     .run(verify);
+  home
+    .verb(
+      'repair',
+      'Repair the file system of the replicated folders, and keep a way back.',
+      detailFormats,
+      homeTimeoutMsDefault,
+    )
+    .option('--zero-log', "give up the last changes if XFS's log cannot be replayed", false)
+    .option('--dry-run', 'show the damage and the plan, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(repair);
 }
 
 async function usage(session: Session): Promise<void> {
   const asked = session.client.getHomeUsage();
   const result = await withProgress(session, asked, async () => 'measuring the home folders');
-  const { usedBytes, freeBytes, folders } = result;
-  const sizeBytes = usedBytes + freeBytes;
+  const { usedBytes, freeBytes, growthBytes, folders } = result;
+  const sizeBytes = usedBytes + freeBytes + growthBytes;
+  const growth = growthBytes > 0 ? ` now; ${sizeText(growthBytes)} can be added as the folders fill` : '';
   const share = (bytes: number) => `${Math.round((100 * bytes) / Math.max(1, sizeBytes))} %`;
   const noun: Noun<HomeFolder__Output> = {
     columns: [
@@ -96,11 +109,11 @@ async function usage(session: Session): Promise<void> {
       { title: 'SHARE', cell: ({ bytes }) => share(bytes) },
     ],
   };
-  await printList(session, noun, folders, { sizeBytes, usedBytes, freeBytes, folders });
+  await printList(session, noun, folders, { sizeBytes, usedBytes, freeBytes, growthBytes, folders });
   if (isTable(session))
     note(
       session.shell,
-      `${sizeText(usedBytes)} of ${sizeText(sizeBytes)} used (${share(usedBytes)}), ${sizeText(freeBytes)} free.`,
+      `${sizeText(usedBytes)} of ${sizeText(sizeBytes)} used (${share(usedBytes)}), ${sizeText(freeBytes)} free${growth}.`,
     );
 }
 

@@ -7,7 +7,7 @@ import { AdminError } from '../../api/admin-client.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { readScript } from '../../host/scripts.ts';
 import { isShared } from '../../model/folders.ts';
-import { probeFolder } from '../../model/home.ts';
+import { nfsPort, probeFolder, serviceIp } from '../../model/home.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { runLocal } from '../local-program.ts';
 import { plain } from '../shell.ts';
@@ -34,6 +34,7 @@ interface Node {
 const scripts = {
   gpu: readScript(new URL('./gpu.py', import.meta.url)),
   files: readScript(new URL('./files.sh', import.meta.url)),
+  link: readScript(new URL('./link.sh', import.meta.url)),
   mpi: readScript(new URL('./mpi.sh', import.meta.url)),
 };
 /** Each job ends within this time, so that one that hangs leaves time for the other trials. */
@@ -44,6 +45,7 @@ const ranksMax = 4;
 const detailLengthMax = 300;
 /** files.sh writes files of this size. */
 const largeFileMb = (4 * 2 ** 20) / 1e6;
+const notShared: Outcome = ['untested', 'your home is not shared: run this as root'];
 const isBusy =
   /Unable to allocate resources: (Requested nodes are busy|Required node not available|Immediate execution|.*temporarily|Connection timed out)|time is over/;
 
@@ -77,6 +79,7 @@ export class Trials {
       const usable = (await Promise.all(nodes.map(node => this.#onMember(node)))).flat();
       await this.#mpi(usable);
       await this.#files(usable, hasService(members, 'home', /^mount$/));
+      await this.#copies(nodes, usable);
     };
     await Promise.all([jobs(), this.#try('pod', [], () => this.#pod(members))]);
   }
@@ -171,13 +174,12 @@ export class Trials {
 
   /** One member may be the server itself, so a second one shows the network. */
   async #files(nodes: readonly Node[], hasStorage: boolean): Promise<void> {
-    const folder = process.geteuid?.() === 0 ? probeFolder : (this.#session.shell.env.HOME ?? '');
     if (!hasStorage)
       return void (await this.#try('/cluster', [], async () => ['off', 'there are no shared folders']));
     for (const node of nodes.slice(0, measuredMax))
       await this.#try('/cluster', [node], async () => {
-        if (folder !== probeFolder && !isShared(folder))
-          return ['untested', 'your home is not shared: run this as root'];
+        const folder = this.#sharedFolder();
+        if (!folder) return notShared;
         const output = await this.#srun([node], [], 'bash', '-c', scripts.files, 'bash', folder);
         const [write = 0, read = 0, create = 0] = [...output.matchAll(/^(\d+) (\d+)$/gm)].map(
           ([, count, us]) => (1e6 * Number(count)) / Number(us),
@@ -188,6 +190,42 @@ export class Trials {
           `writes ${speed(write)}, reads ${speed(read)}, creates ${Math.round(create)} files/s`,
         ];
       });
+  }
+
+  /** Each write waits for the link between the two copies. The standby's mount of /cluster uses the same one. */
+  async #copies(nodes: readonly Node[], usable: readonly Node[]): Promise<void> {
+    const withRole = (wanted: RegExp) => nodes.find(({ member }) => hasService([member], 'home', wanted));
+    const server = withRole(/^file-server$/);
+    const standby = withRole(/^copy$/);
+    if (!server || !standby) return;
+    await this.#try('link of the copies', [server, standby], async () => {
+      const folder = this.#sharedFolder();
+      if (!folder) return notShared;
+      if (!usable.includes(standby)) return ['untested', `${standby.member.name} runs no job now`];
+      const output = await this.#srun(
+        [standby],
+        [],
+        'bash',
+        '-c',
+        scripts.link,
+        'bash',
+        folder,
+        `${serviceIp}:${nfsPort}`,
+      );
+      const [, bytes, us, roundTripMs] = /^(\d+) (\d+) ([\d.]+)$/m.exec(output) ?? [];
+      if (!roundTripMs) return ['FAILED', output];
+      return [
+        'passed',
+        `round trip ${Number(roundTripMs).toFixed(2)} ms, ${(Number(bytes) / Number(us)).toFixed(1)} MB/s`,
+      ];
+    });
+  }
+
+  /** A folder in /cluster to which the caller can write. */
+  #sharedFolder(): string | undefined {
+    const home = this.#session.shell.env.HOME ?? '';
+    if (process.geteuid?.() === 0) return probeFolder;
+    return isShared(home) ? home : undefined;
   }
 
   async #pod(members: readonly Member__Output[]): Promise<Outcome> {

@@ -8,7 +8,7 @@ import { isActive, runInUnit, runUnconfined, systemctl } from '../../host/system
 import { waitUntil } from '../../host/wait-until.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { service } from '../../model/checks.ts';
-import { isEvacuating } from '../../model/drains.ts';
+import { isEvacuating, isShuttingDown } from '../../model/drains.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
 import { faultOf } from '../../model/report.ts';
 import { isLaptop } from '../../model/tags.ts';
@@ -139,7 +139,7 @@ async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void
     own !== undefined && (isLaptop(own) || (isEvacuating(own) && own.drain?.phase === 'drained'));
   const hasLock = await isActive(host, inhibitorUnit);
   if (maySleep && hasLock) await systemctl(host, 'stop', inhibitorUnit);
-  if (maySleep || hasLock) return;
+  if (maySleep || hasLock || (own && isShuttingDown(own))) return;
   const why = `--why=The cluster is using this machine. To suspend it, first run: clusterctl member drain ${self.name}`;
   const lock = [
     'systemd-inhibit',

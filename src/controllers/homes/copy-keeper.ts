@@ -2,18 +2,21 @@
 // does one thing at a time, so the two cannot overtake each other.
 import { isDeepStrictEqual } from 'node:util';
 import { Backoff } from '../../host/backoff.ts';
-import { wasComparisonInterrupted } from '../../integrations/drbd/differences.ts';
+import { isSystemStopping } from '../../host/systemd.ts';
 import { mountDisk } from '../../integrations/drbd/disk.ts';
 import { type DeviceState, hasLostDisk, isInSync } from '../../integrations/drbd/drbd.ts';
 import { Image } from '../../integrations/drbd/image.ts';
 import {
+  hasShutDown,
   isExporting,
   keepExports,
+  muteServer,
   prepareServer,
   startServer,
   stopServer,
 } from '../../integrations/nfs/server.ts';
 import { guardsStorage } from '../../integrations/nftables/table.ts';
+import { isShuttingDown } from '../../model/drains.ts';
 import { isIpv4 } from '../../model/home.ts';
 import {
   canStandbyServe,
@@ -29,16 +32,19 @@ import type { Copy, StorageChange } from '../../model/state/storage.ts';
 import { isNear } from '../../model/time.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
+import { Comparison } from './comparison.ts';
 import { type CopyFacts, type CopyStep, nextCopyStep } from './copy-plan.ts';
-import { needData, needRoom } from './growth.ts';
-import { creatorOf, linkOf, type Replica } from './replica.ts';
+import { hasRoom, needData, needRoom } from './growth.ts';
+import { repairVolume } from './repair.ts';
+import { areSynchronous, creatorOf, linkOf, type Replica, reusableImage } from './replica.ts';
+import type { Note } from './resource.ts';
 
 type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view'>;
 
 /** A snapshot of a running machine is recognised once it is this old. */
 const stampIntervalMs = 3_600_000;
-/** A comparison reads both copies. Debian checks its RAID arrays and ZFS pools as often. */
-const compareIntervalMs = 30 * 24 * 3_600_000;
+/** A volume that shuts down this often within the time is taken for damaged. */
+const shutdowns = { max: 3, withinMs: 600_000 };
 
 const lost = (what: string) => new ServiceError(newProblem('copy-lost', { what }));
 const noLog = () =>
@@ -50,7 +56,9 @@ export class CopyKeeper {
   /** Each attempt pauses all programs. */
   #handovers = new Backoff(60_000, 3_600_000);
   readonly #connections = [new Backoff(2000, 30_000), new Backoff(2000, 30_000)] as const;
-  readonly #comparisons = new Backoff(30_000, 3_600_000);
+  readonly #comparison = new Comparison();
+  /** When XFS has recently shut the volume down. */
+  #shutDownAtMs: readonly number[] = [];
   /** The copy of which this process has recorded that only it is current. A proposal with an unknown outcome ends that knowledge. */
   #aloneCopy: number | undefined;
 
@@ -68,7 +76,9 @@ export class CopyKeeper {
     let step = nextCopyStep(facts);
     // Without a leader, neither copy could serve afterwards.
     if (step === 'hand-over') {
-      const mayHandOver = (await this.#parts.catchUp()) && this.#handovers.tryNow(view.nowMs);
+      const isLastChance = view.nodes.some(node => node.id === view.self.id && isShuttingDown(node));
+      const mayHandOver =
+        (await this.#parts.catchUp()) && (isLastChance || this.#handovers.tryNow(view.nowMs));
       if (!mayHandOver) step = nextCopyStep({ ...facts, wantsHandover: false });
     }
     if (step === undefined) return false;
@@ -81,27 +91,18 @@ export class CopyKeeper {
 
   /** Renews the stamp, or takes a comparison one step further. Resolves with true if the log has changed. @throws Waiting, ServiceError */
   async maintain(replica: Replica): Promise<boolean> {
-    const { host, view, volume, copy, resource, isServer } = replica;
-    const isStampDue = !isNear(view.wallMs, copy.stamp, stampIntervalMs);
+    const { view, volume, resource, isServer } = replica;
+    const note = await resource.note();
+    // Only once no step is left is it certain that the peer has agreed.
+    await resource.device.tune(areSynchronous(view) && note?.isSynchronous === true);
+    const isStampDue = !isNear(view.wallMs, note?.stampedAtMs ?? 0, stampIntervalMs);
     if (isStampDue && (await this.#parts.catchUp())) {
       await this.#stamp(replica);
       return true;
     }
-    const device = await resource.device.state();
-    const isDue = !isNear(view.wallMs, volume.comparedAtMs, compareIntervalMs);
-    const canCompare = isServer && volume.isStandbyCurrent && device?.connection === 'Connected';
-    if (!isDue || !canCompare) return false;
-    const note = await resource.note();
-    const hasCompared = note?.isComparing && !(await wasComparisonInterrupted(host, resource.device));
-    if (hasCompared) {
-      await this.#commit(replica, { kind: 'compared', atMs: Math.round(view.wallMs) });
-      await resource.remember({ isComparing: false });
-      return true;
-    }
-    if (!this.#comparisons.tryNow(view.nowMs)) return false;
-    await resource.device.compare();
-    await resource.remember({ isComparing: true });
-    return false;
+    const change = isServer && volume.isStandbyCurrent ? await this.#comparison.advance(replica) : undefined;
+    if (change) await this.#commit(replica, change);
+    return change !== undefined;
   }
 
   /**
@@ -121,6 +122,7 @@ export class CopyKeeper {
   async #run(step: CopyStep, replica: Replica, { device, stamp }: CopyFacts): Promise<void> {
     const { host, view, volume, resource, image } = replica;
     const link = linkOf(replica);
+    const isDiskLost = device !== undefined && hasLostDisk(device);
     switch (step) {
       case 'attach':
         return await attach(replica).catch(async error => {
@@ -131,6 +133,9 @@ export class CopyKeeper {
         return await this.#stamp(replica);
       case 'reset':
         return await this.#reset(replica);
+      case 'keep':
+        await this.#needServer(replica);
+        return await this.#commit(replica, { kind: 'keep-standby' });
       case 'connect':
         return link && (await resource.connect(link));
       case 'disconnect':
@@ -167,62 +172,99 @@ export class CopyKeeper {
       case 'record-formatted':
         return await this.#commit(replica, { kind: 'formatted', atMs: Math.round(view.wallMs) });
       case 'serve':
+        // systemd has stopped the server, and the agent is about to hand it over.
+        if (await isSystemStopping(host)) throw new Waiting('copy', 'the machine is shutting down');
         await prepareServer(host, resource.device.path, volume.name);
         return await startServer(host);
+      case 'unmount':
+        return await this.#unmount(replica);
+      case 'repair':
+        return await this.#repair(replica);
       case 'hand-over':
         return await this.#handOver(replica);
       case 'take-over':
-        // From here on, the server confirms nothing, and no resync can begin.
-        await resource.disconnect();
-        if ((await resource.device.state())?.disk === 'UpToDate')
-          await this.#failOver(replica, 'did not respond');
-        return;
+        return await this.#takeOver(replica);
       case 'resign':
         await stopConfirming(replica, device);
-        await this.#failOver(
-          replica,
-          device && hasLostDisk(device) ? 'has lost its disk' : 'may lack writes',
-        );
-        return;
+        return await this.#failOver(replica, isDiskLost ? 'has lost its disk' : 'may lack writes');
       case 'refuse':
         await stopConfirming(replica, device);
-        if (device && hasLostDisk(device)) throw lost(`the disk with ${image.data} has failed`);
-        throw lost(`${image.data} is ${stamp === 'wrong' ? 'an earlier image of the copy' : 'incomplete'}`);
+        if (isDiskLost) throw lost(`the disk with ${image.data} has failed`);
+        throw lost(`${image.data} is ${faultOf(stamp)}`);
     }
   }
 
   async #stamp(replica: Replica): Promise<void> {
     const { view, copy, resource, image } = replica;
-    const stamp = Math.round(view.wallMs);
+    const stamp = Math.max(Math.round(view.wallMs), 1 + Math.max(copy.stamp, ...(await image.stamps())));
+    const { isSynchronous = false } = (await resource.note()) ?? {};
     // Each attempt leaves a file.
     await this.#needLatest(replica);
     await image.addStamp(stamp);
-    await this.#commit(replica, { kind: 'stamp', id: copy.id, stamp });
-    await resource.remember({ stamp });
+    await this.#commit(replica, { kind: 'stamp', id: copy.id, stamp, isSynchronous });
+    await resource.remember({ stamp, stampedAtMs: view.wallMs });
     await image.removeStampsExcept(stamp);
   }
 
-  async #reset(replica: Replica): Promise<void> {
+  /** Until a server is known to serve, any other copy is better than none. */
+  async #needServer(replica: Replica): Promise<void> {
     const { view, resource, image } = replica;
     await resource.disconnect();
     await this.#needLatest(replica);
-    // Until then, an old copy is better than none.
-    if (!isServed(view)) throw lost(`${image.data} is an earlier image of the copy`);
-    await resource.close();
-    await image.resetMetadata();
+    if (!isServed(view)) throw lost(`${image.data} is another image of the copy than the log knows`);
+  }
+
+  async #reset(replica: Replica): Promise<void> {
+    await this.#needServer(replica);
+    await replica.resource.close();
+    await replica.image.resetMetadata();
     await this.#stamp(replica);
+  }
+
+  async #unmount({ host, view }: Replica): Promise<void> {
+    await muteServer(host);
+    await stopServer(host);
+    this.#notify({
+      key: `shutdown ${view.self.id} ${Math.floor(view.wallMs / shutdowns.withinMs)}`,
+      event: 'home.copy-damaged',
+      message: sentenceOf(newProblem('volume-shut-down', { member: view.self.name })),
+      fields: {},
+    });
+    this.#shutDownAtMs = [
+      ...this.#shutDownAtMs.filter(atMs => view.nowMs - atMs < shutdowns.withinMs),
+      view.nowMs,
+    ];
+    if (this.#shutDownAtMs.length >= shutdowns.max)
+      throw new ServiceError(newProblem('volume-damaged', { why: 'XFS keeps shutting it down' }));
+  }
+
+  async #repair(replica: Replica): Promise<void> {
+    if (await isExporting(replica.host)) await stopServer(replica.host);
+    const { state, text, result } = await repairVolume(replica);
+    if (state === 'running') throw new Waiting('copy', `repairing the file system: ${text}`);
+    const outcome = result?.isLossy ? 'lossy' : 'repaired';
+    await this.#commit(replica, { kind: 'repaired', outcome: result ? outcome : 'failed' });
+    this.#shutDownAtMs = [];
   }
 
   async #handOver(replica: Replica): Promise<void> {
     const { host, resource } = replica;
-    // The next server compares again. If this member serves later, it must not take that for the end of its own comparison.
-    await resource.remember({ isComparing: false });
+    // The next server repeats the piece. If this member serves later, it must not take that for the end of its own.
+    await resource.remember({ comparing: undefined });
     await stopServer(host);
     await resource.device.demote();
     // A standby that has just died would leave nobody to serve.
     if (!isInSync(await resource.device.state())) return;
     await this.#commit(replica, { kind: 'hand-over' });
     this.#handovers = new Backoff(60_000, 3_600_000);
+  }
+
+  async #takeOver(replica: Replica): Promise<void> {
+    const { resource } = replica;
+    // From here on, the server confirms nothing, and no resync can begin.
+    await resource.disconnect();
+    if ((await resource.device.state())?.disk === 'UpToDate')
+      await this.#failOver(replica, 'did not respond');
   }
 
   /** @param why continues the name of the server */
@@ -275,27 +317,39 @@ export class CopyKeeper {
 }
 
 async function observe(replica: Replica, hasServerFailed: boolean): Promise<CopyFacts> {
-  const { host, view, volume, copy, resource, image, isServer } = replica;
+  const { host, view, volume, resource, isServer } = replica;
   const state = await resource.device.state();
   const note = await resource.note();
   const link = linkOf(replica);
   // A device is never used before its stamp. So if it has no disk then, an attach has not finished.
   const device = state && hasLostDisk(state) && note?.stamp === undefined ? undefined : state;
   if (isInSync(device) && !note?.wasInSync) await resource.remember({ wasInSync: true });
-  const isRight = !device || [0, note?.stamp].includes(copy.stamp) || (await image.hasStamp(copy.stamp));
-  const rightStamp = note?.stamp === undefined ? 'old' : 'fresh';
   return {
     role: isServer ? 'server' : 'standby',
     volume,
     device,
-    stamp: isRight ? rightStamp : 'wrong',
+    stamp: device ? await stampOf(replica, note) : 'old',
     hasPeer: link !== undefined,
     hasRightPeer: link !== undefined && isDeepStrictEqual(note?.link, link) && !note?.isUnfenced,
     isExporting: await isExporting(host),
+    hasShutDown: isServer && (await hasShutDown(host)),
     isStandbyProven: isStandbyProven(view),
     wantsHandover: isServer && wantsHandover(view),
     hasServerFailed,
   };
+}
+
+async function stampOf({ copy, image }: Replica, note: Note | undefined): Promise<CopyFacts['stamp']> {
+  const rightStamp = note?.stamp === undefined ? 'old' : 'fresh';
+  if ([0, note?.stamp].includes(copy.stamp)) return rightStamp;
+  const stamps = await image.stamps();
+  if (stamps.includes(copy.stamp)) return rightStamp;
+  return stamps.length > 0 && stamps.every(each => each < copy.stamp) ? 'wrong' : 'unknown';
+}
+
+function faultOf(stamp: CopyFacts['stamp']): string {
+  if (stamp === 'wrong') return 'an earlier image of the copy';
+  return stamp === 'unknown' ? 'another image of the copy than the log knows' : 'incomplete';
 }
 
 /** DRBD would go on confirming writes that only the standby has. The device stays open, because it alone remembers that its disk has failed. */
@@ -303,18 +357,24 @@ async function stopConfirming({ host }: Replica, device: DeviceState | undefined
   if (device?.isPrimary && !device.isSuspended) await stopServer(host);
 }
 
-async function attach({ host, view, volume, copy, isServer, resource, image }: Replica): Promise<void> {
+async function attach(replica: Replica): Promise<void> {
+  const { host, view, volume, copy, isServer, resource, image } = replica;
   await resource.close();
   await mountDisk(host, copy.disk);
-  if (!(await image.exists())) {
-    if (isServer && !volume.isNew) throw lost(`${image.folder} is missing`);
-    // An unfinished attempt may have taken the room.
-    await new Image(host, `${image.folder}.new`).delete();
-    await needRoom(host, copy, volume.sizeGib);
-    await image.create(volume.sizeGib, isServer, creatorOf(view));
-  }
-  // DRBD refuses a peer that is smaller than the volume has become meanwhile.
+  if (!(await image.exists())) await createImage(replica);
   await needData(image, view);
-  if (!isServer && (await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
+  // DRBD refuses a peer that is smaller than the device. Without the room, the copy may still fit, because the server has waited for it.
+  const missingGib = isServer ? 0 : volume.sizeGib - (await image.reservedGib());
+  if (missingGib > 0 && (await hasRoom(host, copy, missingGib))) await image.reserve(volume.sizeGib);
   await resource.attach(image);
+}
+
+async function createImage({ host, view, volume, copy, isServer, image }: Replica): Promise<void> {
+  if (isServer && !volume.isNew) throw lost(`${image.folder} is missing`);
+  // An unfinished attempt may have taken the room.
+  await new Image(host, `${image.folder}.new`).delete();
+  const former = isServer ? undefined : await reusableImage(host, view, copy.disk);
+  if (former) return await image.adopt(former);
+  await needRoom(host, copy, volume.sizeGib);
+  await image.create(volume.sizeGib, isServer, creatorOf(view));
 }

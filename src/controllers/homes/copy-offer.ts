@@ -13,7 +13,7 @@ import { newProblem } from '../../model/problems/catalogue.ts';
 import { problemFrom } from '../../model/service-error.ts';
 import type { CopyStatus } from '../../model/statuses.ts';
 import type { ClusterView } from '../../model/view.ts';
-import type { Replica } from './replica.ts';
+import { keptImages, type Replica, reusableImage } from './replica.ts';
 
 /** Looking for the kernel modules starts a unit, so it is done only this often, or when the answer may have changed. */
 const surveyIntervalMs = 600_000;
@@ -44,13 +44,16 @@ export class CopyOffer {
     const obstacle = survey.obstacle ?? ofNetwork ?? ofDisk;
     if (obstacle) return { obstacle, sizeGib };
     const onDisk = replicas.find(({ copy }) => copy.disk === disk);
-    const takenGib = (await onDisk?.image.sizeGib()) ?? 0;
+    const own = (await onDisk?.image.hasData()) ? onDisk?.image : await reusableImage(host, view, disk);
+    const takenGib = (await own?.reservedGib()) ?? 0;
+    const [kept] = await keptImages(host, view, disk);
     const freeGib = twoDigitsOf(await spareGib(host, disk));
     return {
       disk,
       sizeGib,
       capacityGib: Math.min(imageGibMax, takenGib + freeGib),
       isSolidState: survey.isSolidState,
+      ...(kept && { keptFolder: kept.folder }),
     };
   }
 
@@ -82,7 +85,7 @@ async function diskObstacle(host: Host, disk: string): Promise<Problem | undefin
 }
 
 /** Rounds down, so that the report rarely changes. */
-function twoDigitsOf(count: number): number {
+export function twoDigitsOf(count: number): number {
   const unit = 10 ** Math.max(0, String(count).length - 2);
   return count - (count % unit);
 }

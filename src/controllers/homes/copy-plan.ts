@@ -1,22 +1,24 @@
 // Chooses the next step for one copy of the shared folders, from the log and from what the kernel shows. Pure.
 import { type DeviceState, hasLostDisk, isInSync, isPeerCurrent } from '../../integrations/drbd/drbd.ts';
-import type { Volume } from '../../model/state/storage.ts';
+import { isBeingRepaired, type Volume } from '../../model/state/storage.ts';
 
 export interface CopyFacts {
   readonly role: 'server' | 'standby';
-  readonly volume: Pick<Volume, 'isNew' | 'isStandbyCurrent'>;
+  readonly volume: Pick<Volume, 'isNew' | 'isStandbyCurrent' | 'repair'>;
   /** Undefined if the copy is not attached. */
   readonly device: DeviceState | undefined;
   /**
-   * `wrong`: the disk lacks the stamp that the log has, so it is a clone, or was restored. `old`: it has the stamp, but from before it was
-   * attached.
+   * `old`: the disk has the stamp that the log has, but from before it was attached. `wrong`: it has only earlier ones, so it is a clone, or
+   * was restored. `unknown`: it has a later one or none, so it may be the log that was restored.
    */
-  readonly stamp: 'fresh' | 'old' | 'wrong';
+  readonly stamp: 'fresh' | 'old' | 'wrong' | 'unknown';
   /** Whether the device was last connected to the copy that the log names, at its present address, and has not begun to leave it. */
   readonly hasRightPeer: boolean;
   /** Whether the log names another copy, and its address is known. */
   readonly hasPeer: boolean;
   readonly isExporting: boolean;
+  /** Whether XFS has shut the mounted volume down. */
+  readonly hasShutDown: boolean;
   /** Whether the standby has stayed attached since it was in sync, or has writes that the server's disk has missed. */
   readonly isStandbyProven: boolean;
   // These two decide only when something happens. The log decides whether it may.
@@ -30,6 +32,8 @@ export type CopyStep =
   | 'stamp'
   /** Makes DRBD forget what it knows about a standby, which then gets a full resync. */
   | 'reset'
+  /** Takes a standby out of use, and leaves its files to a person. */
+  | 'keep'
   | 'connect'
   | 'disconnect'
   /** Closes a device that the log does not allow to be primary. */
@@ -48,6 +52,9 @@ export type CopyStep =
   | 'record-stale'
   | 'record-formatted'
   | 'serve'
+  /** Stops serving a volume that has shut down, so that it is mounted again. */
+  | 'unmount'
+  | 'repair'
   | 'hand-over'
   /** The standby records that it is the server now, and that the other copy is stale. */
   | 'take-over'
@@ -78,14 +85,16 @@ function standbyStep(
 ): CopyStep | undefined {
   if (device.isPrimary) return 'step-down';
   if (hasLostDisk(device)) return 'close-failed';
-  if (stamp !== 'fresh') return stamp === 'old' ? 'stamp' : 'reset';
+  if (stamp === 'old') return 'stamp';
+  const mayBeNewer = stamp === 'unknown' && device.disk !== 'Inconsistent';
+  if (stamp !== 'fresh') return mayBeNewer ? 'keep' : 'reset';
   return hasServerFailed && volume.isStandbyCurrent && device.disk === 'UpToDate' ? 'take-over' : undefined;
 }
 
 function serverStep(facts: CopyFacts, device: DeviceState): CopyStep | undefined {
   const { volume, stamp } = facts;
   const isWhole = device.disk === 'UpToDate' || (volume.isNew && device.disk === 'Inconsistent');
-  if (!isWhole || stamp === 'wrong') {
+  if (!isWhole || stamp === 'wrong' || stamp === 'unknown') {
     if (volume.isStandbyCurrent) return 'resign';
     // The resync has ended just before the disk has failed.
     return device.isPrimary && hasLostDisk(device) && isPeerCurrent(device) ? 'record-current' : 'refuse';
@@ -99,12 +108,14 @@ function serverStep(facts: CopyFacts, device: DeviceState): CopyStep | undefined
 }
 
 function primaryStep(
-  { volume, hasRightPeer, isExporting, wantsHandover }: CopyFacts,
+  { volume, hasRightPeer, isExporting, hasShutDown, wantsHandover }: CopyFacts,
   device: DeviceState,
 ): CopyStep | undefined {
   if (device.isSuspended) return 'resume-alone';
   if (isLinked(device) && !hasRightPeer) return 'go-alone';
   if (volume.isNew) return 'record-formatted';
+  if (hasShutDown) return 'unmount';
+  if (isBeingRepaired(volume)) return 'repair';
   // Only a new connection overwrites the blocks that a comparison has found to differ.
   if (isInSync(device) && !volume.isStandbyCurrent)
     return device.outOfSyncKib > 0 ? 'go-alone' : 'record-current';

@@ -1,12 +1,11 @@
 // Turns what a member has observed about its copies of the shared folders into its report. Pure.
 
 import { type DeviceState, isInSync } from '../../integrations/drbd/drbd.ts';
-import { isHere } from '../../model/drains.ts';
+import { isHere, isShuttingDown } from '../../model/drains.ts';
 import { copyRole, serverRole, service, storageReport } from '../../model/home.ts';
 import {
   canStandbyServe,
   capacityGib,
-  isSamePlace,
   isStandbyExcused,
   memberAt,
   placeOn,
@@ -16,6 +15,7 @@ import type { Problem } from '../../model/problems/catalogue.ts';
 import { newProblem, sentenceOf } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { ServiceError } from '../../model/service-error.ts';
+import { isSamePlace } from '../../model/state/storage.ts';
 import type { CopyStatus } from '../../model/statuses.ts';
 import { isLaptop } from '../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
@@ -31,14 +31,20 @@ export interface ReplicaState extends Pick<Replica, 'volume' | 'copy' | 'isServe
   readonly error: ServiceError | undefined;
 }
 
+export interface VolumeUse {
+  readonly usedGib: number;
+  /** The size that the volume should have. */
+  readonly wantedGib: number;
+}
+
 export interface CopyObservation {
   readonly replicas: readonly ReplicaState[];
   readonly offer: CopyStatus;
   readonly softwareObstacle: Problem | undefined;
   /** Whether this member's standby has kept failing, so that another member should get the copy. */
   readonly isDiskBroken: boolean;
-  /** The size that the volume should have. Set only while this member exports it. */
-  readonly wantedGib: number | undefined;
+  /** Set only while this member exports the volume. */
+  readonly use: VolumeUse | undefined;
 }
 
 export function copyReport(view: ClusterView, observed: CopyObservation): ServiceReport {
@@ -75,7 +81,7 @@ export function copyReport(view: ClusterView, observed: CopyObservation): Servic
 }
 
 function statusOf(view: ClusterView, observed: CopyObservation): CopyStatus {
-  const { replicas, offer, wantedGib } = observed;
+  const { replicas, offer, use } = observed;
   const server = replicas.find(({ isServer }) => isServer);
   const obstacle = obstacleOf(view, observed);
   return {
@@ -83,7 +89,7 @@ function statusOf(view: ClusterView, observed: CopyObservation): CopyStatus {
     ...Object.assign({}, ...replicas.map(findingsOf)),
     ...(obstacle !== undefined && { obstacle }),
     workingCopies: replicas.filter(isWorking).map(({ copy }) => copy.id),
-    ...(server && wantedGib !== undefined && { servedCopy: server.copy.id, wantedGib }),
+    ...(server && use && { servedCopy: server.copy.id, ...use }),
   };
 }
 
@@ -111,10 +117,10 @@ function obstacleOf(view: ClusterView, { replicas, isDiskBroken }: CopyObservati
 /** What only the kernel of this member knows about a copy. */
 function findingsOf({ copy, isServer, device, wasInSync }: ReplicaState): CopyStatus {
   if (device?.disk !== 'UpToDate') return {};
-  const { comparedPercent, outOfSyncKib } = device;
+  const { syncedPercent, outOfSyncKib } = device;
   if (!isServer) return outOfSyncKib > 0 || wasInSync ? { provenCopy: copy.id } : {};
   return {
-    ...(comparedPercent !== undefined && { comparedPercent }),
+    ...(syncedPercent !== undefined && { syncedPercent }),
     ...(isInSync(device) && outOfSyncKib > 0 && { differingKib: outOfSyncKib }),
   };
 }
@@ -124,6 +130,7 @@ function standbyProblem(view: ClusterView, { volume, device }: ReplicaState): Pr
   const standby = memberAt(view, volume.standby);
   if (!standby) return missingStandby(view);
   const member = standby.name;
+  if (volume.isStandbyHeld) return newProblem('standby-held', { server: view.self.name, member });
   if (volume.isStandbyCurrent) {
     // The log soon records that the copy of an absent standby is stale. An agent that has just started has no report yet.
     const isKnown = isHere(standby) && storageReport(standby) !== undefined;
@@ -137,7 +144,11 @@ function standbyProblem(view: ClusterView, { volume, device }: ReplicaState): Pr
   if (!isHere(standby)) return newProblem('one-copy', { member, why: 'is offline' });
   if (device?.syncedPercent !== undefined)
     return newProblem('copy-syncing', { member, percent: device.syncedPercent });
-  if (isStandbyExcused(view)) return newProblem('one-copy', { member, why: 'is drained' });
+  if (isStandbyExcused(view))
+    return newProblem('one-copy', {
+      member,
+      why: isShuttingDown(standby) ? 'is shutting down' : 'is drained',
+    });
   return newProblem('copy-connecting', { member });
 }
 

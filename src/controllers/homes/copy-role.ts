@@ -17,31 +17,24 @@ import {
 import { isHere } from '../../model/drains.ts';
 import { copyRole, isOfStorage, usesReplicas } from '../../model/home.ts';
 import { oneLine } from '../../model/one-line.ts';
-import {
-  capacityGib,
-  isStandbyExcused,
-  memberAt,
-  placeOn,
-  replacedAfterMs,
-  wantedSizeGib,
-  wantsHandover,
-} from '../../model/placement.ts';
+import { growthLimitGib, isStandbyExcused, memberAt, placeOn, wantsHandover } from '../../model/placement.ts';
 import type { ProblemCode } from '../../model/problems/catalogue.ts';
 import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { faultOf, reportText } from '../../model/report.ts';
 import { ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
-import { everyCopyOf, isGivenUp } from '../../model/state/storage.ts';
+import { everyCopyOf, isBeingRepaired, isGivenUp } from '../../model/state/storage.ts';
 import type { ClusterView } from '../../model/view.ts';
+import { replacedAfterMs, wantedSizeGib } from '../../model/volume-sizes.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { CopyKeeper } from './copy-keeper.ts';
-import { CopyOffer } from './copy-offer.ts';
-import { type CopyObservation, copyReport, type ReplicaState } from './copy-report.ts';
+import { CopyOffer, twoDigitsOf } from './copy-offer.ts';
+import { type CopyObservation, copyReport, type ReplicaState, type VolumeUse } from './copy-report.ts';
 import { grow } from './growth.ts';
-import { creatorOf, ownReplicas, type Replica } from './replica.ts';
+import { keptImages, ownReplicas, type Replica } from './replica.ts';
 import { resourcesOf } from './resource.ts';
 import { DiskWatch, ServerWatch } from './watches.ts';
 
@@ -53,7 +46,7 @@ const stepsMax = 30;
 /** How long a member gets no copy after its last one was given up as broken. */
 const brokenMs = 24 * 3_600_000;
 /** After these failures, a device that is open still has its data, and must still follow the log. */
-const keepData: readonly (ProblemCode | undefined)[] = ['copy-no-room', 'copy-deleted', 'volume-shut-down'];
+const keepData: readonly (ProblemCode | undefined)[] = ['copy-no-room', 'copy-deleted'];
 /** Has the cluster and the version of the storage on which this machine has last acted since it booted. */
 const versionFile = `${runFolder}/version`;
 
@@ -96,7 +89,8 @@ export class CopyRole implements RoleGroup {
     const wishes = this.#hasCopy && {
       isServerHere: server && isHere(server),
       disks: this.#disks.map(each => [each.isQuiet, each.isHanging, each.hasLostRequests]),
-      wantedGib: await wantedGib(host, view),
+      use: await volumeUse(host, view),
+      hasShutDown: await hasShutDown(host),
       wantsHandover: wantsHandover(view),
       isStandbyExcused: isStandbyExcused(view),
     };
@@ -192,6 +186,8 @@ export class CopyRole implements RoleGroup {
 
   async #stepOf(replica: Replica): Promise<boolean> {
     const { view, volume, copy, resource, isServer } = replica;
+    const isCured = this.#failures.get(copy.id)?.error.reason === 'volume-damaged' && isBeingRepaired(volume);
+    if (isCured) this.#failures.delete(copy.id);
     const failure = this.#failures.get(copy.id);
     const disk = this.#disks[resource.number];
     const device = await resource.device.state();
@@ -212,8 +208,6 @@ export class CopyRole implements RoleGroup {
       if (hasServerFailed) this.#server.reset();
       if (await this.#keeper.step(replica, hasServerFailed)) return true;
       if (mustWait) return false;
-      if (isServer && device?.isSuspended === false && (await hasShutDown(replica.host)))
-        throw new ServiceError(newProblem('volume-shut-down', { member: view.self.name }));
       if (await this.#keeper.maintain(replica)) return true;
       if (await grow(replica, () => this.#keeper.goAlone(replica))) return true;
       this.#failures.delete(copy.id);
@@ -247,7 +241,7 @@ export class CopyRole implements RoleGroup {
       offer,
       softwareObstacle: this.#offer.softwareObstacle,
       isDiskBroken: this.#isDiskBroken(view.nowMs),
-      wantedGib: exports ? await wantedGib(host, view) : undefined,
+      use: exports ? await volumeUse(host, view) : undefined,
     };
   }
 
@@ -261,7 +255,8 @@ export class CopyRole implements RoleGroup {
 
 /** Whether a device should be connected to the other copy, and is not even trying. */
 async function lacksPeer(view: ClusterView, replicas: readonly Replica[]): Promise<boolean> {
-  if (!view.storage.volume?.standby || isStandbyExcused(view)) return false;
+  const { standby, isStandbyHeld } = view.storage.volume ?? {};
+  if (!standby || isStandbyHeld || isStandbyExcused(view)) return false;
   const states = await Promise.all(replicas.map(({ resource }) => resource.device.state()));
   return states.some(each => each?.connection === 'StandAlone');
 }
@@ -286,44 +281,46 @@ async function refuseOldView(host: Host, { clusterId, storage }: ClusterView): P
   if (saved !== present) await host.writeFile(versionFile, present, { mode: 0o600, isVolatile: true });
 }
 
-async function wantedGib(host: Host, view: ClusterView): Promise<number> {
-  const { sizeGib = 0 } = view.storage.volume ?? {};
+async function volumeUse(host: Host, view: ClusterView): Promise<VolumeUse> {
+  const { sizeGib = 0, isStandbyCurrent: hasTwoCopies = false } = view.storage.volume ?? {};
   const size = await host.sizeOf(volumeFolder);
   const freeBytes = await host.roomIn(volumeFolder);
-  if (!size || freeBytes === undefined) return sizeGib;
-  return wantedSizeGib(sizeGib, (size.bytes - freeBytes) / 2 ** 30, capacityGib(view));
+  if (!size || freeBytes === undefined) return { usedGib: 0, wantedGib: sizeGib };
+  const usedGib = (size.bytes - freeBytes) / 2 ** 30;
+  const wantedGib = wantedSizeGib({ sizeGib, usedGib, limitGib: growthLimitGib(view), hasTwoCopies });
+  return { usedGib: twoDigitsOf(Math.ceil(usedGib)), wantedGib };
 }
 
-/**
- * Deletes the copies that the log has given up, and releases the disks that it no longer names. Resolves with the folders that stay because
- * the log keeps them, or because they are from an earlier membership of this machine. The log drops a removed member's copy even if it was
- * the last, or the newest.
- */
+/** Deletes the copies that the log has given up, and releases the disks that it no longer names. Resolves with the folders that stay. */
 async function tidyUp(
   host: Host,
   view: ClusterView,
-  [first]: readonly Replica[],
+  replicas: readonly Replica[],
 ): Promise<readonly string[]> {
   const { storage } = view;
   if (!storage.volume) return [];
   const { name } = storage.volume;
+  const [first] = replicas;
   await stopIdleServer(host);
   if (first) await prepareServer(host, first.resource.device.path, name);
   const needed = [placeOn(view, view.self.id), ...everyCopyOf(storage.volume)];
-  const kept = storage.volume.kept
-    .filter(({ node }) => node === view.self.id)
-    .map(({ disk, id }) => imageFolder(disk, name, id));
+  const kept = new Set(
+    storage.volume.kept
+      .filter(({ node }) => node === view.self.id)
+      .map(({ disk, id }) => imageFolder(disk, name, id)),
+  );
   const systemDisk = '';
   for (const disk of [systemDisk, ...(await mountedDisks(host))]) {
-    const ids = await imagesOn(host, disk, name);
-    for (const id of ids.filter(each => isGivenUp(storage, each))) {
-      const image = new Image(host, imageFolder(disk, name, id));
-      const isForeign = (await image.exists()) && (await image.creator()) !== creatorOf(view);
-      if (isForeign) kept.push(image.folder);
-      else await image.delete();
-    }
+    for (const { folder } of await keptImages(host, view, disk)) kept.add(folder);
+    const awaitsImage = (await replicas.find(({ copy }) => copy.disk === disk)?.image.exists()) === false;
+    // A new standby takes one of them over.
+    const givenUp = awaitsImage
+      ? []
+      : (await imagesOn(host, disk, name)).filter(id => isGivenUp(storage, id));
+    for (const folder of givenUp.map(id => imageFolder(disk, name, id)))
+      if (!kept.has(folder)) await new Image(host, folder).delete();
     const isNeeded = disk === systemDisk || needed.some(each => each.disk === disk);
     if (!isNeeded) await unmountDisk(host, disk);
   }
-  return kept;
+  return [...kept];
 }

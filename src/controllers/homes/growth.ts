@@ -1,7 +1,7 @@
 // Reserves the space for a copy, and lets the volume grow.
 import type { Host } from '../../host/host.ts';
 import { runUnconfined } from '../../host/systemd.ts';
-import { isInSync } from '../../integrations/drbd/drbd.ts';
+import { isComparing, isInSync } from '../../integrations/drbd/drbd.ts';
 import { gibOf, type Image, spareGib } from '../../integrations/drbd/image.ts';
 import { volumeFolder } from '../../integrations/nfs/server.ts';
 import { memberAt, statusOf } from '../../model/placement.ts';
@@ -11,10 +11,13 @@ import type { Copy } from '../../model/state/storage.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Replica } from './replica.ts';
 
+/** The leader has decided by a report from some seconds ago, so this allows for a little that was written since. */
+export const hasRoom = async (host: Host, { disk }: Copy, gib: number) =>
+  (await spareGib(host, disk)) + 1 >= gib;
+
 /** @throws ServiceError */
-export async function needRoom(host: Host, { disk }: Copy, gib: number): Promise<void> {
-  // The leader has decided by a report from some seconds ago, so allow for a little that was written since.
-  if ((await spareGib(host, disk)) + 1 < gib) throw new ServiceError(newProblem('copy-no-room', { gib }));
+export async function needRoom(host: Host, copy: Copy, gib: number): Promise<void> {
+  if (!(await hasRoom(host, copy, gib))) throw new ServiceError(newProblem('copy-no-room', { gib }));
 }
 
 /** Growing would create an empty file in the place of a deleted one. @throws ServiceError */
@@ -24,7 +27,7 @@ export async function needData(image: Image, { self }: ClusterView): Promise<voi
 }
 
 /**
- * Reserves the space that the log asks for. The file system grows only into what the current copies have reserved. Resolves with true if
+ * Reserves the space that the log asks for. The file system grows only into what both copies have reserved, even if one is away. Resolves with true if
  * more steps follow.
  * @param goAlone ends the server's connection
  * @throws ServiceError
@@ -41,9 +44,11 @@ export async function grow(
   const state = await resource.device.state();
   const standbyGib = statusOf(memberAt(view, volume.standby)).sizeGib ?? 0;
   const deviceGib = await gibOf(host, resource.device.path);
-  if (deviceGib < volume.sizeGib && (!volume.isStandbyCurrent || standbyGib > deviceGib)) {
+  const fitsOnStandby =
+    !volume.standby || standbyGib >= volume.sizeGib || (isInSync(state) && standbyGib > deviceGib);
+  if (deviceGib < volume.sizeGib && fitsOnStandby) {
     // DRBD cannot grow during a comparison or a resync. Both continue afterwards.
-    if (state?.comparedPercent !== undefined) {
+    if (isComparing(state)) {
       await goAlone();
       return true;
     }

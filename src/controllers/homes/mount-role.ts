@@ -1,10 +1,9 @@
 // The role `mount`, which every member has: it keeps /cluster on the right storage, with everybody's folders and files in it.
 import { presentMount, type Space, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
-import { volumeFolder } from '../../integrations/nfs/server.ts';
 import { type HomeSettings, service, settingsIn, storageInUse } from '../../model/home.ts';
 import { oneLine } from '../../model/one-line.ts';
-import { isServed, isServedHere } from '../../model/placement.ts';
+import { isServed, isServedHere, memberOfUnknownRoom } from '../../model/placement.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { failedWith, faultOf, withProblems } from '../../model/report.ts';
@@ -18,7 +17,7 @@ import { directoryHomes, peopleWithoutHome, visitorsOn } from './directory.ts';
 import { Entries } from './entries.ts';
 import { abandonFormer, checkSwitch, MountMemory, missingServer, mount, unmountHome } from './mount.ts';
 import { Mover, stopEarlierMove } from './mover.ts';
-import { growthBytes } from './quotas.ts';
+import { freeSpaceStep, growthBytes } from './quotas.ts';
 
 /** Interval between passes while all is well, and while there is a warning. */
 const mountRestMs = 60_000;
@@ -48,8 +47,7 @@ export class MountRole implements RoleGroup {
 
   async watch(host: Host): Promise<string> {
     // On the server, the volume tells how full the folders are, and does not hang as they can.
-    const size = await host.sizeOf(volumeFolder);
-    const fill = size ? Math.round((50 * ((await host.roomIn(volumeFolder)) ?? 0)) / size.bytes) : 0;
+    const fill = await freeSpaceStep(host);
     const view = await this.#currentView();
     return `${fill} ${isServed(view)} ${growthBytes(view)} ${await visitorsOn(host)} ${(await presentMount(host))?.type}`;
   }
@@ -149,7 +147,11 @@ function spaceReport(view: ClusterView, { freeBytes, usedBytes }: Space): Partia
   const percent = Math.floor((100 * usedBytes) / (usedBytes + freeBytes));
   if (!(percent >= warnPercent))
     return { detail: `${gib(freeBytes)} of ${gib(usedBytes + freeBytes)} GiB free` };
+  if (storageInUse(view) !== 'replicated') return { problems: [newProblem('home-full', { percent })] };
+  const holder = memberOfUnknownRoom(view)?.name;
   return {
-    problems: [newProblem(storageInUse(view) === 'replicated' ? 'volume-full' : 'home-full', { percent })],
+    problems: [
+      holder ? newProblem('volume-cannot-grow', { percent, holder }) : newProblem('volume-full', { percent }),
+    ],
   };
 }

@@ -7,7 +7,7 @@ import { waitUntil } from '../../host/wait-until.ts';
 import { exportedFolder, volumeFolder, volumeUnit } from '../../integrations/nfs/server.ts';
 import { type HomeUsage, probeFolder, volumesFolder } from '../../model/home.ts';
 import { tenantsIn } from '../../model/namespaces.ts';
-import { capacityGib } from '../../model/placement.ts';
+import { capacityGib, growthLimitGib } from '../../model/placement.ts';
 import type { Problem } from '../../model/problems/catalogue.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import type { InputOf, WantedFolder } from '../../model/tasks.ts';
@@ -39,6 +39,7 @@ export function limitsOf(view: ClusterView, folders: readonly WantedFolder[], ar
   const limited = folders.filter(each => hasQuota(each) && !(areOff && each.path === volumesFolder));
   return {
     defaultBytes: usual,
+    keepsReserve: !areOff && growthBytes(view) > 0,
     defaultInodes: Math.floor((inodeShare * capacity) / 512),
     folders: limited.map(each => ({ ...each, bytes: bytesOf(ownerOf(each)) || usual })),
     volumes: limited.some(({ path }) => path === volumesFolder)
@@ -54,6 +55,12 @@ export function limitsOf(view: ClusterView, folders: readonly WantedFolder[], ar
 
 const places = { volume: volumeFolder, top: exportedFolder };
 
+/** A number that changes whenever the free space of the volume has changed by a twentieth. It is 0 on other members than the server. */
+export async function freeSpaceStep(host: Host): Promise<number> {
+  const freeMib = ((await host.roomIn(volumeFolder)) ?? 0) / 2 ** 20;
+  return Math.round(Math.log(Math.max(1, freeMib)) / Math.log(1.05));
+}
+
 export class Quotas {
   readonly #retries = new Backoff(10_000, 600_000);
   #attempt = 0;
@@ -61,8 +68,9 @@ export class Quotas {
 
   /** Sets the limits on the server. Resolves with a message for each problem. */
   async keep(host: Host, view: ClusterView, limits: Limits): Promise<readonly Problem[]> {
+    const free = limits.keepsReserve && (await freeSpaceStep(host));
     // Another server may have set other limits since this one last served.
-    const inputs = JSON.stringify([limits, view.storage.version, this.#attempt]);
+    const inputs = JSON.stringify([limits, free, view.storage.version, this.#attempt]);
     const id = createHash('sha256').update(inputs).digest('hex');
     if (id === this.#applied) return [];
     const task = new Task(host, 'set-quotas');
@@ -77,7 +85,7 @@ export class Quotas {
   }
 }
 
-/** Runs on the server. The free space includes what the volume can still grow by. @throws Error */
+/** Runs on the server. @throws Error */
 export async function usageOn(
   host: Host,
   view: ClusterView,
@@ -87,8 +95,8 @@ export async function usageOn(
     { ...places, folders: folders.filter(hasQuota) },
     usageTimeoutS,
   );
-  return { ...usage, freeBytes: usage.freeBytes + growthBytes(view) };
+  return { ...usage, growthBytes: growthBytes(view) };
 }
 
 export const growthBytes = (view: ClusterView) =>
-  (capacityGib(view) - (view.storage.volume?.sizeGib ?? 0)) * 2 ** 30;
+  (growthLimitGib(view) - (view.storage.volume?.sizeGib ?? 0)) * 2 ** 30;

@@ -9,7 +9,7 @@ import { checkDisk, formatDisk, mountDisk } from '../../integrations/drbd/disk.t
 import { isInSync } from '../../integrations/drbd/drbd.ts';
 import { Image, imageFolder, spareGib } from '../../integrations/drbd/image.ts';
 import { softwareObstacle } from '../../integrations/drbd/requirements.ts';
-import { exportedFolder, volumeUnit } from '../../integrations/nfs/server.ts';
+import { exportedFolder, isExporting, volumeUnit } from '../../integrations/nfs/server.ts';
 import { surveyBudgetS, surveyTimeoutS } from '../../model/file-plan.ts';
 import { type HomeUsage, isPath, projectsFolder, sharedFolder, storageInUse } from '../../model/home.ts';
 import { isServedHere, placeOn } from '../../model/placement.ts';
@@ -24,7 +24,8 @@ import { wantedFolders } from './entries.ts';
 import { mountableOf } from './mount.ts';
 import { isMovingForEarlier, pendingFolders } from './mover.ts';
 import { growthBytes, usageOn } from './quotas.ts';
-import { ownReplicas } from './replica.ts';
+import { checkVolume, repairStatus } from './repair.ts';
+import { ownReplicas, type Replica } from './replica.ts';
 import { pathProblem } from './shared-path.ts';
 
 /** A request to a member ends after 150 s. */
@@ -93,16 +94,18 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       return isWhole ? { writtenAtMs: await image.writtenAtMs() } : {};
     },
     async 'home.differences'(host) {
-      const { device } =
-        ownReplicas(host, await currentView()).find(({ isServer }) => isServer)?.resource ?? {};
-      const state = await device?.state();
-      if (!device || !state || !isInSync(state)) throw new Error('the copies are not connected any more');
+      const { device } = serverOn(host, await currentView()).resource;
+      const state = await device.state();
+      if (!state || !isInSync(state)) throw new Error('the copies are not connected any more');
       const kib = state.outOfSyncKib;
       return {
         kib,
         ...(kib > 0 ? await differingFiles(host, device, kib) : { files: [], areAllFiles: true }),
       };
     },
+    'home.checkVolume': async (host, { id }) =>
+      (await isExporting(host)) ? null : await checkVolume(serverOn(host, await currentView()), id),
+    'home.repairStatus': async host => repairStatus(serverOn(host, await currentView())),
     'home.formatDisk': async (host, { path, uuid }) => formatDisk(host, path, uuid, await neededBytes()),
     'home.checkPath': async (host, { path, mark }) => (await pathProblem(host, path, mark)) ?? '',
     async 'home.tryMount'(host, request) {
@@ -113,6 +116,12 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
     'home.hasFilesToMove': async host =>
       (await pendingFolders(host)).length > 0 || (await isMovingForEarlier(host, await currentView())),
   };
+}
+
+function serverOn(host: Host, view: ClusterView): Replica {
+  const server = ownReplicas(host, view).find(({ isServer }) => isServer);
+  if (!server) throw new Error('the server of the shared folders has just moved');
+  return server;
 }
 
 async function repairProject(

@@ -11,13 +11,16 @@ import type { Copy } from '../../model/state/storage.ts';
 const text = z.string();
 const note = z.object({
   folder: text,
-  link: z.object({ ownIp: text, peerIp: text, pair: text }).optional(),
-  /** The last stamp that was committed since the copy was attached. */
+  link: z.object({ ownIp: text, peerIp: text, pair: text, isSynchronous: z.boolean() }).optional(),
+  /** Whether each write to the image is durable when it completes. */
+  isSynchronous: z.boolean().optional(),
+  /** The last stamp that was committed since the copy was attached, and the wall-clock time of that. */
   stamp: z.number().optional(),
+  stampedAtMs: z.number().optional(),
   /** Set once the copy has been in sync since it was attached. */
   wasInSync: z.boolean().optional(),
-  /** Set from the start of a comparison until the log has its end, or the connection is lost. */
-  isComparing: z.boolean().optional(),
+  /** The piece that is being compared. Set until the log has its end, or the connection is lost. */
+  comparing: z.object({ fromGib: z.number(), toGib: z.number() }).optional(),
   /** Set once losing the peer may no longer suspend the device. That connection must end before the standby can be current again. */
   isUnfenced: z.boolean().optional(),
 });
@@ -48,7 +51,10 @@ export class Resource {
   async attach(image: Image): Promise<void> {
     await this.#save({ folder: image.folder });
     await loadModules(this.#host);
-    await this.device.attach(...(await image.open()));
+    const [data, metadata] = await image.open();
+    const isSynchronous = await image.makeSynchronous(data);
+    await this.remember({ isSynchronous });
+    await this.device.attach(data, metadata, isSynchronous);
   }
 
   /** Does nothing if the resource is free. */
@@ -58,7 +64,7 @@ export class Resource {
   }
 
   async connect(link: Link): Promise<void> {
-    await this.remember({ link, isComparing: false, isUnfenced: false });
+    await this.remember({ link, comparing: undefined, isUnfenced: false });
     await this.device.connect(link);
   }
 

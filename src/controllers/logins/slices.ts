@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { confMark, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { hasDesktop, keepUnits, systemctl } from '../../host/systemd.ts';
+import { agentUnit, hasDesktop, keepUnits, systemctl } from '../../host/systemd.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { hasConfinedJobs } from '../../integrations/slurm/worker/job-cgroups.ts';
 import { type Shares, sharesOf } from '../../model/division.ts';
@@ -74,9 +74,12 @@ async function limitGuests(host: Host, uids: readonly number[], mib: number): Pr
   await host.run('rmdir', Object.keys(texts).map(dirname), { timeoutMs: commandTimeoutMs });
 }
 
-/** slurmstepd does not end while it cannot reach the controller, and a shutdown would wait 90 s for it. Lasts until the next boot. */
-function hurryJobs(host: Host, member: string, isWanted: boolean): Promise<boolean> {
-  const text = isWanted ? `${confMark}\n[Scope]\nTimeoutStopSec=10\n` : undefined;
+/**
+ * At a shutdown, jobs run until the agent has had them requeued. Lasts until the next boot.
+ * @param isHurried slurmstepd does not end while it cannot reach the controller, and a shutdown would wait 90 s for it
+ */
+function orderJobs(host: Host, member: string, isHurried: boolean): Promise<boolean> {
+  const text = `${confMark}\n[Unit]\nBefore=${agentUnit}\n${isHurried ? '[Scope]\nTimeoutStopSec=10\n' : ''}`;
   const paths = [`${member}_`, ''].map(
     prefix => `/run/systemd/system/${prefix}slurmstepd.scope.d/40-clusteros.conf`,
   );
@@ -162,10 +165,10 @@ export async function keepLimits(
   own: ViewNode,
   guests: readonly number[] = [],
 ): Promise<void> {
+  await orderJobs(host, own.name, hasOwner(own));
   const shares = sharesOf(view, own);
   if (!shares?.logins.memoryMib) return;
   const isGraphical = await hasDesktop(host);
-  await hurryJobs(host, own.name, hasOwner(own));
   if (hasOwner(own)) await keepOwnerLimits(host, shares, guests);
   else if (isGraphical && own.tags.kind !== 'server') {
     await removeLimits(host);

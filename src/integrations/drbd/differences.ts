@@ -5,7 +5,7 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { outcomeUnconfined } from '../../host/systemd.ts';
 import { sharedFolder } from '../../model/home.ts';
 import { exportedFolder, volumeFolder } from '../nfs/server.ts';
-import type { Device } from './drbd.ts';
+import { type Device, sectorsPerGib } from './drbd.ts';
 
 const rangesMax = 100;
 /** A request to a member ends after 150 s. */
@@ -14,18 +14,25 @@ const mapTimeoutS = 30;
 /** FMR_OWN_UNKNOWN in ioctl_getfsmap(2). */
 const unknownOwner = 'special_0:2';
 
-/** The lines about this device since the last comparison began. A user can get her own text into the kernel's log, but not a whole line. */
-async function logOf(host: Host, { path }: Device): Promise<string> {
-  const messages =
-    '(Starting Online Verify from|Online Verify reached) sector \\d+|Out of sync: start=\\d+, size=\\d+ \\(sectors\\)';
-  const pattern = `^(block|drbd \\S+) ${basename(path)}: (${messages})$`;
+/** The lines about this device from the last one with `marker`. A user can get her own text into the kernel's log, but not a whole line. */
+async function logSince(host: Host, { path }: Device, marker: string): Promise<string> {
+  const messages = [
+    '(Starting Online Verify from|Online Verify reached) sector \\d+',
+    'Out of sync: start=\\d+, size=\\d+ \\(sectors\\)',
+    'Resync done .*',
+  ];
+  const pattern = `^(block|drbd \\S+) ${basename(path)}: (${messages.join('|')})$`;
   const args = ['--dmesg', '--quiet', '--output=cat', `--grep=${pattern}`];
   const { stdout } = await host.run('journalctl', args, { timeoutMs: commandTimeoutMs });
-  return stdout.slice(Math.max(0, stdout.lastIndexOf('Starting Online Verify')));
+  return stdout.slice(Math.max(0, stdout.lastIndexOf(marker)));
 }
 
-export const wasComparisonInterrupted = async (host: Host, device: Device): Promise<boolean> =>
-  (await logOf(host, device)).includes('Online Verify reached sector');
+/** Whether the last comparison has ended before `toGib`. DRBD logs where it has ended, unless that is the end of the device. */
+export async function wasComparisonInterrupted(host: Host, device: Device, toGib: number): Promise<boolean> {
+  const [, sector] =
+    /Online Verify reached sector (\d+)/.exec(await logSince(host, device, 'Starting Online Verify')) ?? [];
+  return sector !== undefined && Number(sector) < toGib * sectorsPerGib;
+}
 
 /**
  * Finds the paths of the files that have the differing blocks. Free space and XFS's own records have none. Call this on the server.
@@ -36,7 +43,9 @@ export async function differingFiles(
   device: Device,
   kib: number,
 ): Promise<{ readonly files: readonly string[]; readonly areAllFiles: boolean }> {
-  const ranges = [...(await logOf(host, device)).matchAll(/start=(\d+), size=(\d+)/g)]
+  // Only a resync makes DRBD forget a difference, and each comparison names it again.
+  const lines = new Set((await logSince(host, device, 'Resync done')).match(/start=\d+, size=\d+/g));
+  const ranges = [...[...lines].join().matchAll(/start=(\d+), size=(\d+)/g)]
     .slice(0, rangesMax)
     .map(([, start, size]) => ({ start: Number(start), size: Number(size) }));
   if (ranges.length === 0) return { files: [], areAllFiles: false };

@@ -1,4 +1,5 @@
 // Observes and changes a device of the kernel's DRBD 8.4 (drbdsetup(8)). There is no drbd.conf, so nothing starts at boot without the log.
+import { keepWriteThrough, refuseDiscards } from '../../host/block-queue.ts';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { evictUsers } from '../../host/port-holders.ts';
@@ -21,8 +22,6 @@ export interface DeviceState {
   readonly isSuspended: boolean;
   /** Set during a resync. */
   readonly syncedPercent?: number;
-  /** Set while the copies are compared. */
-  readonly comparedPercent?: number;
   /** What the peer lacks, or has differently. */
   readonly outOfSyncKib: number;
   /** Whether a request waits for this machine's disk. */
@@ -56,7 +55,6 @@ export function stateIn(text: string, index: DeviceIndex): DeviceState | undefin
     peerDisk,
     isSuspended: flag === 's',
     ...(own.includes("sync'ed:") && { syncedPercent: numberAfter("sync'ed") }),
-    ...(connection.startsWith('Verify') && { comparedPercent: numberAfter('verified') }),
     outOfSyncKib: numberAfter('oos'),
     isBusy: numberAfter('lo') > 0,
     isStalled: numberAfter('ap') > 0 && areDisksIdle && flag !== 's',
@@ -70,6 +68,9 @@ export const isPeerCurrent = (state: DeviceState | undefined): boolean =>
 
 export const isInSync = (state: DeviceState | undefined): boolean =>
   isPeerCurrent(state) && state?.disk === 'UpToDate';
+
+export const isComparing = (state: DeviceState | undefined): boolean =>
+  state?.connection.startsWith('Verify') === true;
 
 /** DRBD detaches a disk at its first error. */
 export const hasLostDisk = ({ disk }: DeviceState): boolean => disk === 'Failed' || disk === 'Diskless';
@@ -109,6 +110,7 @@ const netOptions = [
 const ownLocks = 'TemporaryFileSystem=/run/lock';
 
 const idleWaitS = 10;
+export const sectorsPerGib = 2 ** 21;
 
 export const silentDisk = () =>
   new ServiceError(newProblem('copy-offline', { what: 'the disk with its copy does not respond' }));
@@ -118,6 +120,8 @@ export interface Link {
   readonly ownIp: string;
   readonly peerIp: string;
   readonly pair: string;
+  /** Whether each write is durable on both copies when it completes. `pair` includes this, so both ends have agreed on it. */
+  readonly isSynchronous: boolean;
 }
 
 /** All changes throw a ServiceError if they fail. */
@@ -136,8 +140,12 @@ export class Device {
     return stateIn(await textOrEmpty(this.#host, '/proc/drbd'), this.#index);
   }
 
-  /** @param data the block device with the file system @param metadata the block device for DRBD's own records */
-  async attach(data: string, metadata: string): Promise<void> {
+  /**
+   * @param data the block device with the file system
+   * @param metadata the block device for DRBD's own records
+   * @param isSynchronous whether each write to `data` is durable when it completes, so that DRBD need not flush it
+   */
+  async attach(data: string, metadata: string, isSynchronous: boolean): Promise<void> {
     const minor = String(minorOf(this.#index));
     // The kernel would ask drbdadm what to do. A helper that does nothing leaves the writes suspended until the agent has asked the log.
     await setKernelParameter(this.#host, '/sys/module/drbd/parameters/usermode_helper', '/bin/true');
@@ -148,11 +156,26 @@ export class Device {
       ['drbdmeta', minor, 'v08', metadata, 'flex-external', 'apply-al'],
       [ownLocks],
     );
-    await this.#setup('attach', minor, data, metadata, 'flexible', ...diskOptions);
+    await this.#setup(
+      'attach',
+      minor,
+      data,
+      metadata,
+      'flexible',
+      ...diskOptions,
+      `--disk-flushes=${isSynchronous ? 'no' : 'yes'}`,
+    );
+  }
+
+  /** DRBD resets these at each connection and each resize. @param isSynchronous whether the file system may do without flushes */
+  async tune(isSynchronous: boolean): Promise<void> {
+    await keepWriteThrough(this.#host, this.path, isSynchronous);
+    await refuseDiscards(this.#host, this.path);
   }
 
   async connect(link: Link): Promise<void> {
     await evictUsers(this.#host, replicationPorts);
+    if (!link.isSynchronous) await keepWriteThrough(this.#host, this.path, false);
     // From now on, losing the peer suspends all writes.
     await this.#setup('disk-options', this.path, '--fencing=resource-and-stonith');
     const options = [...netOptions, `--shared-secret=${link.pair}`];
@@ -203,9 +226,14 @@ export class Device {
     await this.resume();
   }
 
-  /** Starts to compare the copies, or continues where that was interrupted. */
-  compare(): Promise<void> {
-    return this.#setup('verify', this.path);
+  /** Starts to compare this part of the copies. */
+  compare(fromGib: number, toGib: number): Promise<void> {
+    return this.#setup(
+      'verify',
+      this.path,
+      `--start=${fromGib * sectorsPerGib}`,
+      `--stop=${toGib * sectorsPerGib}`,
+    );
   }
 
   /** The new part is zeros on both copies, so it needs no resync. */

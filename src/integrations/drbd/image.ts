@@ -25,6 +25,9 @@ const fallbackFeatures = [
   ['-m', 'bigtime=1,rmapbt=1'],
 ];
 
+/** XFS's log is in this first part of the image. */
+const logEndMib = 72;
+
 /** The size of a block device in whole GiB; 0 if there is none. */
 export async function gibOf(host: Host, device: string | undefined): Promise<number> {
   const sectors = device ? await textOrEmpty(host, `/sys/block/${basename(device)}/size`) : 0;
@@ -93,9 +96,27 @@ export class Image {
     await this.#run('fallocate', `--length=${sizeGib}GiB`, draft.data);
     await draft.resetMetadata();
     if (isFirst) await draft.#format();
+    // The first write to reserved space costs the outer file system a commit of its journal. Every new file writes to XFS's log.
+    await this.#run(
+      'dd',
+      `if=${draft.data}`,
+      `of=${draft.data}`,
+      'bs=1M',
+      `count=${logEndMib}`,
+      'conv=notrunc',
+    );
     await this.#run('sync', draft.data, draft.#metadata, draft.folder);
     await host.rename(draft.folder, this.folder);
     await this.#run('sync', dirname(this.folder), dirname(dirname(this.folder)));
+  }
+
+  /** Takes over a closed image that will never serve again. The resync then sends only the blocks that differ. */
+  async adopt(former: Image): Promise<void> {
+    // Its bitmap says nothing about a server that has had another standby meanwhile.
+    await former.resetMetadata();
+    await former.#protect(false);
+    await this.#host.rename(former.folder, this.folder);
+    await this.#run('sync', dirname(this.folder));
   }
 
   /** Call this while the image is closed. DRBD then takes the copy for an empty one, and resyncs all blocks that differ. */
@@ -120,25 +141,33 @@ export class Image {
     return 1000 * Number(await this.#run('stat', '--format=%Y', this.data));
   }
 
-  async hasStamp(stamp: number): Promise<boolean> {
-    return (await this.#host.listFolder(this.folder)).includes(`stamp-${stamp}`);
+  async stamps(): Promise<readonly number[]> {
+    const names = await this.#host.listFolder(this.folder);
+    return names.flatMap(name => /^stamp-(\d+)$/.exec(name)?.[1] ?? []).map(Number);
   }
 
   /** A hard link needs no block and no inode, which a user could have taken. */
   async addStamp(stamp: number): Promise<void> {
-    await this.#run('ln', '--force', `${this.folder}/member`, `${this.folder}/stamp-${stamp}`);
+    await this.#run('ln', `${this.folder}/member`, `${this.folder}/stamp-${stamp}`);
     await this.#run('sync', this.folder);
   }
 
+  /** Also protects the folder. */
   async removeStampsExcept(stamp: number): Promise<void> {
-    for (const name of await this.#host.listFolder(this.folder))
-      if (name.startsWith('stamp-') && name !== `stamp-${stamp}`)
-        await this.#host.removeFile(`${this.folder}/${name}`);
+    const earlier = (await this.stamps()).filter(each => each !== stamp);
+    if (earlier.length > 0) await this.#protect(false);
+    for (const each of earlier) await this.#host.removeFile(`${this.folder}/stamp-${each}`);
+    await this.#protect(true);
+  }
+
+  /** Not even root can delete a file from an append-only folder (chattr(1)). */
+  #protect(isWanted: boolean): Promise<void> {
+    return runUnconfined(this.#host, ['chattr', isWanted ? '+a' : '-a', this.folder]);
   }
 
   async #format(): Promise<void> {
     // Growing adds allocation groups of the first size, so begin with few and large ones.
-    const layout = ['-d', 'agcount=2', '-l', 'size=64m', '-s', 'size=4096', '-i', 'maxpct=0'];
+    const layout = ['-d', 'agcount=2', '-l', 'size=64m,agnum=0', '-s', 'size=4096', '-i', 'maxpct=0'];
     // Reverse mappings tell which file has a block that differs between the copies.
     const conf = (await textOrEmpty(this.#host, oldestFeatures)).replace('rmapbt=0', 'rmapbt=1');
     await this.#host.writeFile(`${this.folder}/mkfs.conf`, conf, { mode: 0o600 });
@@ -150,8 +179,9 @@ export class Image {
     }
   }
 
-  /** The space that the image has on its disk, in whole GiB. fstrim(8) punches holes into it. */
+  /** The space that the image has on its disk, in whole GiB. */
   async reservedGib(): Promise<number> {
+    if (!(await this.hasData())) return 0;
     const stdout = await this.#run('stat', '--format=%b %B', this.data);
     const [blocks = 0, blockBytes = 0] = stdout.split(' ').map(Number);
     return Math.floor((blocks * blockBytes) / gib);
@@ -188,6 +218,21 @@ export class Image {
     return [await loopFor(this.data), await loopFor(this.#metadata)];
   }
 
+  /**
+   * Makes each write to the open image durable before it completes, if the kernel can. A flush of a loop device is an fsync(2), which also
+   * commits the file's time stamp to the journal, and XFS asks for two around each write to its log. Resolves with whether it can.
+   */
+  async makeSynchronous(loop: string): Promise<boolean> {
+    // Without direct I/O, the loop device would sync each page by itself.
+    const isDirect = (await textOrEmpty(this.#host, `/sys/block/${basename(loop)}/loop/dio`)).trim() === '1';
+    // Before Linux 6.0, its direct writes ignore the attribute (iocb_is_dsync in include/linux/fs.h).
+    const major = Number.parseInt(await textOrEmpty(this.#host, '/proc/sys/kernel/osrelease'), 10);
+    const isPossible = isDirect && major >= 6;
+    await this.#run('chattr', isPossible ? '+S' : '-S', this.data);
+    await this.#run('sync', this.data);
+    return isPossible;
+  }
+
   async close(): Promise<void> {
     for (const file of [this.data, this.#metadata]) {
       const loop = await this.#loopOf(file);
@@ -197,6 +242,7 @@ export class Image {
 
   /** Also deletes an unfinished folder. */
   async delete(): Promise<void> {
+    if (await this.exists()) await this.#protect(false);
     await this.#run('rm', '-rf', '--one-file-system', this.folder, `${this.folder}.new`);
   }
 

@@ -1,9 +1,9 @@
 // Mounts the volume, and exports it with the kernel's NFS server. The units are in /run, so a machine never serves at boot by itself.
 
-import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
+import { confMark, keepFiles, logEnd, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { commandTimeoutMs } from '../../host/limits.ts';
 import { evictUsers } from '../../host/port-holders.ts';
+import { codeOf } from '../../host/read-file.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { controlPlane, keepUnits, systemctl } from '../../host/systemd.ts';
@@ -21,6 +21,8 @@ const exportsFile = `${runFolder}/exports`;
 const scriptFile = `${runFolder}/start-nfsd.sh`;
 /** The kernel's settings from before the server started. */
 const formerFile = `${runFolder}/sysctl.conf`;
+
+const mountErrorsFile = `${runFolder}/mount-errors`;
 
 export const volumeUnit = 'clusteros-home-volume.service';
 export const serverUnit = 'clusteros-home-nfsd.service';
@@ -44,6 +46,8 @@ After=proc-fs-nfsd.mount rpc_pipefs.target network.target tailscaled.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
+Environment=LC_ALL=C
+StandardError=append:${mountErrorsFile}
 ExecStart=mkdir --parents ${volumeFolder} ${runFolder}/state
 ExecStart=mount -t xfs -o noatime,nosuid,nodev,nosymfollow,usrquota,prjquota,logbsize=256k ${device} ${volumeFolder}
 ExecStart=mkdir --parents ${exportedFolder} ${volumeFolder}/clients
@@ -169,7 +173,16 @@ export async function startServer(host: Host): Promise<void> {
   if (!(await hasThreads(host)) && (await runningAmong(host, [serverUnit])).length > 0)
     await systemctl(host, 'stop', serverUnit, clientsUnit);
   await evictUsers(host, [nfsPort]);
-  await systemctl(host, 'start', ...units);
+  await runChecked(host, 'nft', [holdingErrors]);
+  await host.removeFile(mountErrorsFile);
+  await systemctl(host, 'start', ...units).catch(async error => {
+    const errors = await logEnd(host, mountErrorsFile);
+    const [why] =
+      /Structure needs cleaning|bad superblock|can't read superblock|Bad message/.exec(errors) ?? [];
+    if (why) throw new ServiceError(newProblem('volume-damaged', { why: `mount says "${why}"` }));
+    const [first = ''] = errors.split('\n');
+    throw first === '' ? error : new ServiceError(newProblem('unit-failed', { cause: first }));
+  });
 }
 
 /** Stops the server, and unmounts the volume. Clients wait. @throws ServiceError */
@@ -190,14 +203,42 @@ export async function muteServer(host: Host): Promise<void> {
 
 /** @throws ServiceError */
 export async function unmuteServer(host: Host): Promise<void> {
-  await runChecked(host, 'nft', [unmuting]);
+  await runChecked(host, 'nft', [`${unmuting}; ${forgettingErrors}`]);
 }
 
-/** Whether XFS has shut the volume down. It then answers every stat(2) with EIO (xfs_vn_getattr), until it is mounted again. */
-export async function hasShutDown(host: Host): Promise<boolean> {
-  const { stderr } = await host.run('stat', ['--format=%i', volumeFolder], {
-    timeoutMs: commandTimeoutMs,
-    env: { LC_ALL: 'C' },
-  });
-  return stderr.includes('Input/output error');
-}
+/**
+ * Matches a segment that begins with the reply to a COMPOUND whose status is NFS4ERR_IO. After the record mark and the XID, these are the
+ * type REPLY, four zeros for an accepted call without a verifier (RFC 5531, section 9), and the status 5 (RFC 8881, section 16.2).
+ */
+const isErrorReply = (headerWords: number) => {
+  const field = (word: number, words: number) => `@th,${32 * (headerWords + word)},${32 * words}`;
+  return `tcp doff ${headerWords} ${field(2, 1)} 1 ${field(3, 4)} 0 ${field(7, 1)} 5`;
+};
+/** TCP's header, without and with time stamps. */
+const tcpHeaderWords = [5, 8];
+const errorsTable = 'table ip clusteros_errors';
+const forgettingErrors = `add ${errorsTable}; delete ${errorsTable}`;
+
+/**
+ * Once XFS has shut down, nfsd answers everything with an error, long before the agent can mute it. So the first I/O error mutes the server
+ * for its client, which waits and repeats the request. By then the volume is mounted again. An error that has another cause gets through
+ * after 20 s, and so do all others in the next ten minutes.
+ */
+const holdingErrors = `${forgettingErrors}
+${errorsTable} {
+  set held { type ipv4_addr; flags dynamic, timeout; timeout 20s; }
+  set recent { type ipv4_addr; flags dynamic, timeout; timeout 10m; }
+  chain hold { ip daddr != @recent add @recent { ip daddr } add @held { ip daddr }; }
+  chain output {
+    type filter hook output priority filter;
+    ${tcpHeaderWords.map(words => `tcp sport ${nfsPort} ${isErrorReply(words)} jump hold`).join('; ')}
+    tcp sport ${nfsPort} ip daddr @held reject with tcp reset
+  }
+}`;
+
+/** Whether XFS has shut the volume down. It then answers every stat(2) with EIO (xfs_vn_getattr), until it is mounted again. Never waits. */
+export const hasShutDown = (host: Host): Promise<boolean> =>
+  host.versionOf(volumeFolder).then(
+    () => false,
+    error => (codeOf(error) === 'EIO' ? true : Promise.reject(error)),
+  );

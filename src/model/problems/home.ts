@@ -81,6 +81,13 @@ export const home = {
     fix: 'delete files ("clusterctl home usage" shows who has the most)',
     subject: '',
   },
+  'volume-cannot-grow': {
+    severity: 'warning',
+    text: '/cluster is {percent} % full, and cannot grow while the room on {holder} is unknown',
+    fix: 'switch {holder} on, or repair its disk. If it is permanently lost, run "clusterctl member remove {holder}"',
+    subject: '',
+    afterMs: recoveryMs,
+  },
   'home-far': {
     severity: 'notice',
     text: '/cluster is slow, because it is stored {ms} ms away',

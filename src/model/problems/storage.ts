@@ -42,9 +42,30 @@ export const storage = {
     subject: '',
   },
   'volume-shut-down': {
+    severity: 'notice',
+    text: 'XFS has shut down the volume of the shared folders, so {member} mounts it again',
+    fix: 'see "journalctl --dmesg" there for the cause. If this repeats, run "clusterctl home repair"',
+  },
+  'volume-damaged': {
     severity: 'error',
-    text: 'XFS has shut down the volume of the shared folders, so programs get I/O errors',
-    fix: 'see "journalctl --dmesg" for the cause. To mount it again, run "clusterctl member reboot {member} --force"',
+    text: 'the file system of the shared folders is damaged ({why}), so programs that use /cluster wait',
+    fix: 'run "clusterctl home repair"',
+    subject: '',
+  },
+  'log-not-replayed': {
+    severity: 'refusal',
+    text: "XFS's log has changes that cannot be replayed, and the repair would lose them",
+    fix: 'to accept that, run "clusterctl home repair --zero-log"',
+  },
+  'no-way-back': {
+    severity: 'refusal',
+    text: 'there is no room to save the present state, so nothing was changed',
+    fix: "free as much space as the volume has on the server's disk, and try again",
+  },
+  'standby-held': {
+    severity: 'warning',
+    text: 'the shared folders have only one current copy, because {member} keeps the files from before a repair',
+    fix: 'check your files. To keep them as they are, run "clusterctl home use-copy {server}". To go back, run "clusterctl home use-copy {member}"',
   },
   'volume-stuck': {
     severity: 'error',
@@ -54,7 +75,7 @@ export const storage = {
   'copy-deleted': {
     severity: 'error',
     text: '{folder}/files.img was deleted',
-    fix: 'if "clusterctl service show home" lists another current copy, delete {folder}, and run "clusterctl member reboot {member}". Otherwise copy the files out of /cluster first, because a reboot loses them',
+    fix: 'if "clusterctl service show home" lists another current copy, run "chattr -a {folder}", delete {folder}, and run "clusterctl member reboot {member}". Otherwise copy the files out of /cluster first, because a reboot loses them',
   },
   'copy-lost': {
     severity: 'error',
@@ -71,7 +92,12 @@ export const storage = {
   'copy-kept': {
     severity: 'notice',
     text: '{member} keeps its copy of the former shared folders in {folder}',
-    fix: 'delete it if no file is missing',
+    fix: 'if no file is missing, run "chattr -a {folder}", and delete it',
+  },
+  'room-taken': {
+    severity: 'notice',
+    text: '{shortage}, because it keeps an earlier copy',
+    fix: 'if no file is missing, run "chattr -a {folder}" there, and delete that folder',
   },
   'other-nfs-server': {
     severity: 'error',

@@ -8,9 +8,12 @@ type Change = Pick<ClusterState, 'drains'> | string;
 
 export const reasonsOf = (drain: Drain | undefined): Reasons => drain?.reasons ?? {};
 
+/** The owner of the reason that a member gives itself when its machine shuts down. */
+export const shutdownOwner = 'shutdown';
+
 /** Whether the node is going to stop, so that its pods and exclusive roles must move. All other owners only keep new work away. */
 export const evacuates = (reasons: Reasons): boolean =>
-  ['operator', 'reboot', 'upgrade', 'leave'].some(owner => owner in reasons);
+  ['operator', 'reboot', 'upgrade', 'leave', shutdownOwner].some(owner => owner in reasons);
 
 const summaryOf = (reasons: Reasons) => Object.values(reasons).join('; ');
 

@@ -10,13 +10,26 @@ export type Place = z.infer<typeof place>;
 const copy = place.extend({
   /** The log index that placed the copy. */
   id: count,
-  /** The two copies differ in this, so that one member can have both during a move. */
-  /** Which of a member's two DRBD devices has the copy. */
+  /** Which of a member's two DRBD devices has the copy. The two copies differ in this, so that one member can have both during a move. */
   deviceIndex: z.literal([0, 1]),
-  /** The mark that the member has last left on its disk; 0 for none. An earlier image of that disk lacks it. */
+  /** The mark that the member has last left on its disk; 0 for none. Each is higher than the last, so an earlier image lacks it. */
   stamp: count,
+  /** Whether each write to it is durable when it completes, as of the last stamp. Only two such copies may do without flushes. */
+  isSynchronous: z.boolean(),
+  /** Whether it has been current, or takes over the image of a copy that has. A resync then sends little. */
+  hasFiles: z.boolean(),
 });
 export type Copy = z.infer<typeof copy>;
+
+/** `lossy`: xfs_repair has removed or moved files, or has zeroed the log. */
+const repairOutcome = z.enum(['repaired', 'lossy', 'failed']);
+const repair = z.object({
+  /** The log index that began it. */
+  id: count,
+  mayZeroLog: z.boolean(),
+  /** Absent while it runs. */
+  outcome: repairOutcome.optional(),
+});
 
 const volumeName = text.regex(/^[\w-]+$/);
 const volume = z.object({
@@ -31,12 +44,18 @@ const volume = z.object({
   standby: copy.optional(),
   /** Whether the standby has every confirmed write too. */
   isStandbyCurrent: z.boolean(),
+  /** Set while the standby stays disconnected, because it has the files from before a repair. */
+  isStandbyHeld: z.boolean(),
   /** Former standbys, which keep their files until a new one is current. */
   replaced: z.array(copy).readonly(),
   /** Copies that may have writes which the server lacks. Nothing overwrites or deletes them. */
   kept: z.array(copy).readonly(),
   /** The wall-clock time at which the copies were last compared; 0 if somebody has asked for that. */
   comparedAtMs: count,
+  /** How far the next comparison has come. */
+  comparedGib: count,
+  /** The last repair of the file system. */
+  repair: repair.optional(),
 });
 export type Volume = z.infer<typeof volume>;
 
@@ -66,10 +85,17 @@ export const storageChange = z.discriminatedUnion('kind', [
   change('fail-over', {}),
   /** Only an operator proposes this. The copy `id` serves, although it may lack writes. */
   change('accept-loss', { id: count }),
-  change('stamp', { id: count, stamp: count }),
+  change('stamp', { id: count, stamp: count, isSynchronous: z.boolean() }),
   change('compared', { atMs: count }),
+  change('compared-piece', { toGib: count }),
   change('place-standby', { place }),
   change('drop-standby', {}),
+  /** The standby may have writes that the server lacks. */
+  change('keep-standby', {}),
+  /** Only an operator proposes these two. */
+  change('repair', { mayZeroLog: z.boolean() }),
+  change('accept-repair', {}),
+  change('repaired', { outcome: repairOutcome }),
   change('grow', { sizeGib: count }),
   /** Forgets the volume. Its copies stay on their disks. */
   change('discard', {}),
@@ -105,15 +131,16 @@ function changedVolume(
       name,
       sizeGib,
       isNew: true,
-      server: { ...place, id, deviceIndex: 0, stamp: 0 },
+      server: { ...place, id, deviceIndex: 0, stamp: 0, isSynchronous: true, hasFiles: true },
       isStandbyCurrent: false,
+      isStandbyHeld: false,
       replaced: [],
       kept: [],
       comparedAtMs: 0,
+      comparedGib: 0,
     };
   }
-  const { standby, ...alone } = volume;
-  const { server, replaced } = volume;
+  const { server, standby } = volume;
   switch (change.kind) {
     case 'create':
       return undefined;
@@ -121,7 +148,8 @@ function changedVolume(
       return { ...volume, isNew: false, comparedAtMs: change.atMs };
     case 'confirm':
       if (!change.isStandbyCurrent) return { ...volume, isStandbyCurrent: false };
-      return standby && { ...volume, isStandbyCurrent: true, replaced: [] };
+      if (!standby || volume.isStandbyHeld) return undefined;
+      return { ...volume, standby: { ...standby, hasFiles: true }, isStandbyCurrent: true, replaced: [] };
     case 'hand-over':
     case 'fail-over':
       if (!standby || !volume.isStandbyCurrent) return undefined;
@@ -129,39 +157,89 @@ function changedVolume(
     case 'accept-loss':
       return servedFrom(volume, change.id);
     case 'stamp':
-      if (change.id === server.id) return { ...volume, server: { ...server, stamp: change.stamp } };
-      return change.id === standby?.id
-        ? { ...volume, standby: { ...standby, stamp: change.stamp } }
-        : undefined;
+      return stamped(volume, change);
     case 'compared':
-      return { ...volume, comparedAtMs: change.atMs };
+      return { ...volume, comparedAtMs: change.atMs, comparedGib: 0 };
+    case 'compared-piece':
+      return { ...volume, comparedGib: change.toGib };
     case 'place-standby':
+      return withNewStandby(volume, change.place, id);
+    case 'drop-standby':
+      return withoutStandby(volume);
+    case 'keep-standby':
+      return standby && { ...withoutStandby(volume), kept: [...volume.kept, standby] };
+    case 'repair':
+      if (isBeingRepaired(volume)) return undefined;
       return {
         ...volume,
-        standby: { ...change.place, id, deviceIndex: server.deviceIndex === 0 ? 1 : 0, stamp: 0 },
+        repair: { id, mayZeroLog: change.mayZeroLog },
         isStandbyCurrent: false,
-        replaced: standby ? [...replaced, standby] : replaced,
+        isStandbyHeld: standby?.hasFiles === true,
       };
-    case 'drop-standby':
-      return { ...alone, isStandbyCurrent: false };
+    case 'repaired':
+      return (
+        volume.repair && {
+          ...volume,
+          repair: { ...volume.repair, outcome: change.outcome },
+          isStandbyHeld: volume.isStandbyHeld && change.outcome !== 'repaired',
+        }
+      );
+    case 'accept-repair':
+      return isBeingRepaired(volume) ? undefined : { ...volume, isStandbyHeld: false };
     case 'grow':
       return { ...volume, sizeGib: Math.max(volume.sizeGib, change.sizeGib) };
   }
 }
 
+export const isBeingRepaired = ({ repair }: Pick<Volume, 'repair'>): boolean =>
+  repair !== undefined && repair.outcome === undefined;
+
+export const isSamePlace = (a: Place, b: Place | undefined) => a.node === b?.node && a.disk === b.disk;
+
+function withoutStandby({ standby: _, ...alone }: Volume): Volume {
+  return { ...alone, isStandbyCurrent: false, isStandbyHeld: false };
+}
+
+function stamped(
+  volume: Volume,
+  { id, stamp, isSynchronous }: Pick<Copy, 'id' | 'stamp' | 'isSynchronous'>,
+): Volume | undefined {
+  const { server, standby } = volume;
+  if (id === server.id) return { ...volume, server: { ...server, stamp, isSynchronous } };
+  return id === standby?.id ? { ...volume, standby: { ...standby, stamp, isSynchronous } } : undefined;
+}
+
+/** The new standby takes over the image of a replaced copy at its place. A standby that has never had the files is given up at once. */
+function withNewStandby(volume: Volume, place: Place, id: number): Volume {
+  const { server, standby, replaced } = volume;
+  const former = standby?.hasFiles ? [...replaced, standby] : replaced;
+  const elsewhere = former.filter(each => !isSamePlace(each, place));
+  const hasFiles = elsewhere.length < former.length;
+  const deviceIndex = server.deviceIndex === 0 ? 1 : 0;
+  return {
+    ...withoutStandby(volume),
+    standby: { ...place, id, deviceIndex, stamp: 0, isSynchronous: true, hasFiles },
+    replaced: elsewhere,
+  };
+}
+
 function servedFrom(volume: Volume, id: number): Volume | undefined {
-  const { standby: _, ...alone } = volume;
+  const { repair: _, ...alone } = withoutStandby(volume);
   const chosen = everyCopyOf(volume).find(each => each.id === id);
   const kept = everyCopyOf(volume).filter(each => each !== chosen);
-  return chosen && { ...alone, server: { ...chosen, stamp: 0 }, isStandbyCurrent: false, replaced: [], kept };
+  return chosen && { ...alone, server: { ...chosen, stamp: 0, hasFiles: true }, replaced: [], kept };
 }
 
 /** A recovered log may lack its last entries, so either copy may be the newer one. The two must not meet again. */
 export function recoveredStorage(storage: Storage, index: number): Storage {
   if (!storage.volume) return storage;
-  const { standby, ...alone } = storage.volume;
-  const kept = [...alone.kept, ...alone.replaced, ...(standby ? [standby] : [])];
-  return { ...storage, version: index, volume: { ...alone, isStandbyCurrent: false, replaced: [], kept } };
+  const { standby, kept, replaced } = storage.volume;
+  const volume = {
+    ...withoutStandby(storage.volume),
+    replaced: [],
+    kept: [...kept, ...replaced, ...(standby ? [standby] : [])],
+  };
+  return { ...storage, version: index, volume };
 }
 
 /** Also the copies that get no more writes. */

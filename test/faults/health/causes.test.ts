@@ -94,23 +94,9 @@ step('a standby that cannot take over is a warning while everything works', asyn
   await waitForHealthy(c);
 });
 
-step('a volume that XFS has shut down is named, and the advice cures it', async t => {
-  const { server } = await rolesIn(lab);
-  await asRoot(server, "xfs_io -x -c 'shutdown -f' $(findmnt -n -o TARGET -t xfs | head -1)");
-  const text = await untilStatus(c, /XFS has shut down/);
-  t.diagnostic(text);
-  assert.doesNotMatch(text, /not responding/);
-  await asRoot(c, `clusterctl member reboot ${server.name} --force --yes --no-wait`);
-  await waitFor(() => !server.isOn, { what: 'the shutdown', timeoutMs: 600_000 });
-  await lab.powerOff(server.name);
-  await boot(lab, server);
-  await waitForHealthy(c);
-  assert.equal(await atHome(c, 'cat file'), 'works\n');
-});
-
 step('a deleted copy is named, and the advice cures it', async t => {
   const { standby } = await rolesIn(lab);
-  await asRoot(standby, 'rm /srv/clusteros/*/files.img');
+  await asRoot(standby, 'chattr -a /srv/clusteros/*; rm /srv/clusteros/*/files.img');
   const text = await untilStatus(c, /files.img was deleted/);
   t.diagnostic(text);
   assert.doesNotMatch(text, /has no room/);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { atHome, loginPackages } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { boot, copiesOn, SyncedWriter } from '../../harness/cluster/replicated.ts';
+import { boot, copiesOn, SyncedWriter, volumeGib } from '../../harness/cluster/replicated.ts';
 import { formCluster, startCluster, storageLab, storageMachines } from '../../harness/cluster/start.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
@@ -43,9 +43,11 @@ step('of two machines, the only voter is rebooted, and the other one goes on wri
   await writer.goesOn();
   await boot(lab, a);
   await waitForHealthy(a);
-  await untilServer(a.name);
   t.diagnostic(await writer.finish(a));
   await joinCluster(c, a);
+  await waitForHealthy(a);
+  await asRoot(a, 'clusterctl member drain node-b --timeout 5m; clusterctl member resume node-b');
+  await untilServer(a.name);
   await waitForHealthy(a);
   assert.deepEqual(await copiesOn(c), ['node-a', 'node-b']);
 });
@@ -53,9 +55,13 @@ step('of two machines, the only voter is rebooted, and the other one goes on wri
 step('both copies grow, without a resync', async () => {
   const resyncs = () => asRoot(b, 'dmesg | grep -c "Began resync"');
   const before = await resyncs();
-  await atHome(c, 'fallocate -l 2100M large');
-  await untilOutput(c, 'df --output=size -BG /cluster', /\b7G/);
-  assert.equal(await asRoot(b, 'stat -c %s /srv/clusteros/*/files.img'), `${7 * 2 ** 30}\n`);
+  const sizeGib = await volumeGib(a);
+  await atHome(c, `fallocate -l ${sizeGib - 2}G large`);
+  await waitFor(async () => (await volumeGib(a)) > sizeGib, { what: 'the growth', timeoutMs: 180_000 });
+  assert.equal(
+    await asRoot(b, 'stat -c %s /srv/clusteros/*/files.img'),
+    `${(await volumeGib(a)) * 2 ** 30}\n`,
+  );
   assert.equal(await resyncs(), before);
 });
 

@@ -121,7 +121,7 @@ step('all lose power, and the server returns last, with an earlier image of its 
   await boot(lab, server);
   await asRoot(
     server,
-    'rm -r /srv/clusteros; mv /srv/image /srv/clusteros; systemctl enable --now node-agent',
+    'chattr -a /srv/clusteros/*; rm -r /srv/clusteros; mv /srv/image /srv/clusteros; systemctl enable --now node-agent',
   );
   await waitForHealthy(client);
   assert.match(await asRoot(server, 'dmesg'), /full sync/i);

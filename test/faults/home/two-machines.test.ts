@@ -36,15 +36,16 @@ async function startFlusher(host: Host) {
   return flusher;
 }
 
-step('the standby dies while flushes are in flight: the hang is named, and the advice cures it', async t => {
-  await startFlusher(a);
+step('the standby dies while flushes are in flight, and the server loses none of them', async () => {
+  const flusher = await startFlusher(a);
   await lab.powerOff(b.name);
   await untilOutput(a, 'cat /proc/drbd', /ro:Primary\/Unknown.* r-/);
   await asRoot(a, 'touch /run/stop-flushing');
+  await waitFor(() => flusher.stdout.includes('all flushes have returned'), {
+    what: 'the flushes',
+    timeoutMs: 120_000,
+  });
   await boot(lab, b);
-  t.diagnostic(await untilStatus(b, /DRBD has lost a request.*Switch node-a off and on/s));
-  await lab.powerOff(a.name);
-  await boot(lab, a);
   await waitForHealthy(a);
   assert.equal(await atHome(b, 'cat standby/0'), '0\n');
 });

@@ -79,6 +79,17 @@ export async function boot(lab: Lab, ...hosts: readonly Host[]): Promise<void> {
   await Promise.all(hosts.map(each => untilBooted(each)));
 }
 
+/** A plain poweroff. Resolves when the machine is off. */
+export async function shutDown(lab: Lab, host: Host): Promise<void> {
+  await host.run(['systemctl', 'poweroff', '--no-block']);
+  await waitFor(() => !host.isOn, { what: `the shutdown of ${host.name}`, timeoutMs: 600_000 });
+  await lab.powerOff(host.name);
+}
+
+/** The size of the file system on the server, in GiB. */
+export const volumeGib = async (server: Host) =>
+  Number(await exec(server, 'df --output=size -BG /run/clusteros-home/volume | tr -dc 0-9'));
+
 /** Returns the path of a new, empty block device. */
 export const newDisk = async (host: Host, size: string) =>
   (

@@ -40,8 +40,13 @@ export const bareLab: ClusterOptions = { packages: loginPackages, ownDisks: true
 export const fullLab: ClusterOptions = { ...bareLab, homes: 'path', accounting: true };
 export const newMachines: ClusterOptions = { ...bareLab, members: 0 };
 
-/** Machines with kernels of their own, and the test programs in /opt. */
-export const storageMachines: ClusterOptions = { ...newMachines, ownKernels: {}, prepare: addTestPrograms };
+/** Machines with kernels of their own, and the test programs in /opt. Their disks are small, because a resync reads all of the volume. */
+export const storageMachines: ClusterOptions = {
+  ...newMachines,
+  ownKernels: {},
+  diskGib: 20,
+  prepare: addTestPrograms,
+};
 /** The first machine serves the shared folders, and the second has the other copy. */
 export const storageLab: ClusterOptions = {
   ...storageMachines,

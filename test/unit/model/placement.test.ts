@@ -6,8 +6,6 @@ import {
   homeWork,
   isStandbyExcused,
   removalDisruption,
-  replacedAfterMs,
-  wantedSizeGib,
   wantsHandover,
   whyNoCopy,
 } from '../../../src/model/placement.ts';
@@ -23,6 +21,7 @@ import {
 } from '../../../src/model/state/storage.ts';
 import type { RoleStatus } from '../../../src/model/statuses.ts';
 import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
+import { replacedAfterMs, wantedSizeGib } from '../../../src/model/volume-sizes.ts';
 import { readyReport } from '../../../src/reconcile/reconciler.ts';
 import { clusterView, operatorDrain, storageOn, viewNode } from './views.ts';
 
@@ -132,7 +131,10 @@ test('the copies move to a cable, and then to solid-state disks, but not because
 });
 
 test('a standby whose agent is away keeps its copy for as long as DRBD keeps it current', () => {
-  const lab = new Lab({ a: {}, b: { state: 'dead', awayMs: replacedAfterMs }, c: {} }, storageOn('a', 'b'));
+  const lab = new Lab(
+    { a: {}, b: { state: 'dead', awayMs: 2 * replacedAfterMs }, c: {} },
+    storageOn('a', 'b'),
+  );
   assert.deepEqual(decideStorage(lab.view), []);
   lab.apply(stale);
   assert.equal(lab.settle(), 'a+c');
@@ -215,32 +217,101 @@ test('while the server is away, its standby stays. It takes over from a removed 
   assert.deepEqual(decideStorage(lab.view), []);
 });
 
-test('the volume grows in steps, and only as far as both disks allow', () => {
+test('the volume keeps most of the remaining room free, and a single copy leaves room for a smaller second disk', () => {
+  const sizeFor = (sizeGib: number, usedGib: number, limitGib: number, hasTwoCopies = true) =>
+    wantedSizeGib({ sizeGib, usedGib, limitGib, hasTwoCopies });
   assert.deepEqual(
-    [
-      wantedSizeGib(0, 0, 1),
-      wantedSizeGib(0, 0, 900),
-      wantedSizeGib(32, 15, 900),
-      wantedSizeGib(32, 17, 900),
-    ],
-    [1, 32, 32, 49],
+    [sizeFor(0, 0, 1, false), sizeFor(0, 0, 20, false), sizeFor(0, 0, 3600, false)],
+    [1, 4, 360],
   );
-  const lab = new Lab(
-    { a: { status: { wantedGib: 9 } }, b: { state: 'dead', status: { capacityGib: 6 } } },
-    storageOn('a', 'b'),
+  assert.deepEqual(
+    [sizeFor(4, 0, 9), sizeFor(360, 0, 3600), sizeFor(2700, 1700, 3600), sizeFor(2700, 1900, 3600)],
+    [7, 2700, 2700, 3175],
   );
-  lab.settle();
-  assert.equal(lab.storage.volume?.sizeGib, 6);
+  assert.equal(sizeFor(3598, 3597, 3600), 3600);
+});
+
+test('the volume grows only as far as both disks allow, and not while the room on one is unknown', () => {
+  const sizeWith = (b: Member) => {
+    const lab = new Lab({ a: { status: { wantedGib: 9 } }, b }, storageOn('a', 'b'));
+    lab.settle();
+    return lab.storage.volume?.sizeGib;
+  };
+  const status = { capacityGib: 6 };
+  assert.deepEqual(
+    [sizeWith({ status }), sizeWith({ status, state: 'dead' }), sizeWith({ reports: [] })],
+    [6, 4, 4],
+  );
 });
 
 test('a copy leaves a full disk, but only for one with twice the room', () => {
   const lab = new Lab(
-    { a: {}, b: { status: { sizeGib: 4, capacityGib: 4 } }, c: { status: { capacityGib: 7 } } },
+    { a: { status: { usedGib: 4 } }, b: { status: { capacityGib: 4 } }, c: { status: { capacityGib: 7 } } },
     storageOn('a', 'b'),
   );
   assert.equal(lab.settle(), '');
   lab.members.c = { status: { capacityGib: 8 } };
   assert.equal(lab.settle(), 'a+c');
+});
+
+/** The standby b of a volume with 2 TiB of files is stale. */
+function largeLab(b: Member): Lab {
+  const { facts = {} } = b;
+  const status = { capacityGib: 8000, usedGib: 2048 };
+  const lab = new Lab(
+    { a: { status, facts }, b: { status, ...b }, c: { status, facts } },
+    storageOn('a', 'b'),
+  );
+  lab.apply({ kind: 'grow', sizeGib: 3000 });
+  lab.apply(stale);
+  return lab;
+}
+const hourMs = 3_600_000;
+
+test('a standby may be away for as long as a full copy would take, and a day longer if that was planned', () => {
+  const isReplaced = (hours: number, b: Member) =>
+    decideStorage(largeLab({ awayMs: hours * hourMs, ...b }).view).length > 0;
+  const cases: Member[] = [
+    { state: 'dead' },
+    { state: 'dead', drain: operatorDrain('fans') },
+    { state: 'left' },
+    { state: 'dead', facts: { link: 'wireless' } },
+  ];
+  assert.deepEqual(
+    cases.map(b => [15, 16, 40, 62].find(hours => isReplaced(hours, b))),
+    [16, 40, 40, 62],
+  );
+});
+
+test('a copy that returns is used again, unless its successor is nearly done', () => {
+  const standbyAfter = (syncedPercent: number) => {
+    const lab = largeLab({});
+    lab.apply({ kind: 'place-standby', place: { node: 'c', disk: '' } });
+    lab.members.a = { status: { ...lab.members.a?.status, syncedPercent } };
+    for (const decision of decideStorage(lab.view))
+      if (decision.kind === 'change-storage') lab.apply(decision.change);
+    assert.deepEqual(decideStorage(lab.view), []);
+    const { standby, replaced = [] } = lab.storage.volume ?? {};
+    return [standby?.node, standby?.hasFiles, replaced.map(({ node }) => node)];
+  };
+  assert.deepEqual(standbyAfter(60), ['b', true, []]);
+  assert.deepEqual(standbyAfter(80), ['c', false, ['b']]);
+});
+
+test('the standby keeps the files from before a repair, until it is known that nothing is lost', () => {
+  const after = (outcome: 'repaired' | 'lossy' | 'failed') => {
+    const lab = new Lab({ a: {}, b: { state: 'dead', awayMs: 99 * hourMs }, c: {} }, storageOn('a', 'b'));
+    lab.apply({ kind: 'repair', mayZeroLog: false });
+    lab.apply({ kind: 'repaired', outcome });
+    return lab;
+  };
+  assert.equal(after('repaired').settle(), 'a+c');
+  for (const lab of [after('lossy'), after('failed')]) {
+    assert.deepEqual(decideStorage(lab.view), []);
+    assert.throws(() => lab.apply({ kind: 'confirm', isStandbyCurrent: true }), /unsafe-storage-change/);
+    lab.apply({ kind: 'accept-repair' });
+    assert.equal(lab.settle(), 'a+c');
+  }
 });
 
 test('the volume does not grow into a disk that its copy has not reached', () => {

@@ -64,6 +64,8 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
   };
 }
 
+const usualCopy = { stamp: 0, isSynchronous: true, hasFiles: true };
+
 /** A volume of 4 GiB with the current copies 1 and 2 on the system disks of these members. */
 export const storageOn = (server: string, standby?: string): Storage => ({
   version: 3,
@@ -72,12 +74,14 @@ export const storageOn = (server: string, standby?: string): Storage => ({
     name: 'c-0',
     sizeGib: 4,
     isNew: false,
-    server: { node: server, disk: '', id: 1, deviceIndex: 0, stamp: 0 },
-    ...(standby && { standby: { node: standby, disk: '', id: 2, deviceIndex: 1, stamp: 0 } }),
+    server: { node: server, disk: '', id: 1, deviceIndex: 0, ...usualCopy },
+    ...(standby && { standby: { node: standby, disk: '', id: 2, deviceIndex: 1, ...usualCopy } }),
     isStandbyCurrent: standby !== undefined,
+    isStandbyHeld: false,
     replaced: [],
     kept: [],
     comparedAtMs: 1,
+    comparedGib: 0,
   },
 });
 

@@ -3,6 +3,7 @@
 // set directly in SLURM. When a member is removed, the controller deletes its node.
 
 import type { Host } from '../../../host/host.ts';
+import { isShuttingDown } from '../../../model/drains.ts';
 import { ageMsOf, type Clocks } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import {
@@ -46,9 +47,12 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: C
   if (reason !== undefined && isOutdated)
     await scontrol(host, [...update, 'state=drain', `reason=${reason}`]);
   const { requeueAtMs = 0 } = member.drain ?? {};
-  if (requeueAtMs === 0 || ageMsOf(clocks, requeueAtMs) < 0) return;
+  const isDue = requeueAtMs > 0 && ageMsOf(clocks, requeueAtMs) >= 0;
+  // systemd is about to kill the jobs, which would then count as failed.
+  if (!isDue && !isShuttingDown(member)) return;
   // Skip jobs that are completing, or whose owners have disabled requeueing.
-  const stays = /disabled|completing|invalid job id|already (done|finished)|not pending|batch jobs/i;
+  const stays =
+    /disabled|completing|invalid job id|already (done|finished)|not pending|is pending|batch jobs/i;
   for (const { id } of await jobsOn(host, node.name)) await scontrol(host, ['requeue', id], stays);
 }
 

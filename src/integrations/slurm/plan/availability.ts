@@ -57,10 +57,16 @@ export function slurmWork(view: ClusterView, node: ViewNode): readonly Work[] {
   const controller = controllerAssignment(view);
   if (node.drain?.isCordonOnly) return jobs;
   if (controller?.node === node.id && successorsOf(view, node).length > 0)
-    return [...jobs, { text: 'the SLURM controller has not moved to another member yet', isKnown: false }];
+    return [
+      ...jobs,
+      { text: 'the SLURM controller has not moved to another member yet', isKnown: false, isRole: true },
+    ];
   // The next controller may still need this node's copy of the queue.
   if (controller?.former?.node === node.id && !isControllerReady(view))
-    return [...jobs, { text: 'the SLURM controller is not ready on another member yet', isKnown: false }];
+    return [
+      ...jobs,
+      { text: 'the SLURM controller is not ready on another member yet', isKnown: false, isRole: true },
+    ];
   return jobs;
 }
 

@@ -2,6 +2,7 @@
 // started, or as running that has ended. SLURM starts such a job again without a word. The nodes know better: slurmd logs each launch.
 
 import type { Host } from '../../../host/host.ts';
+import { isShuttingDown } from '../../../model/drains.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import type { ServiceRecord } from '../../../model/state/command.ts';
 import { isRecent } from '../../../model/time.ts';
@@ -17,17 +18,22 @@ import { formerIdIn } from './job-request.ts';
 /** A generous estimate of what slurmd logs for one job. */
 const bytesPerLaunch = 2048;
 
-/** The IDs of the batch jobs that this node launched before a Unix time. */
+/** The IDs of the batch jobs that this node launched before a Unix time, except those that SLURM has requeued openly. */
 export async function launchesBefore(
   host: Host,
   { beforeS }: RequestOf<'slurm.launches'>,
 ): Promise<readonly number[]> {
   // The log has local times, which is also how Date reads a time without a zone.
-  const lines = (await host.readEnd(files.workerLog, launchesMax * bytesPerLaunch)).text.matchAll(
-    /^\[([\dT:.-]+)\] Launching batch job (\d+) /gm,
+  const { text } = await host.readEnd(files.workerLog, launchesMax * bytesPerLaunch);
+  const lines = text.matchAll(
+    /^\[([\dT:.-]+)\] (?:Launching batch job (\d+) |\[(\d+)\.batch\] .* DUE TO JOB REQUEUE)/gm,
   );
-  const launches = [...lines].filter(([, time = '']) => Date.parse(time) < beforeS * 1000);
-  return launches.slice(-launchesMax).map(([, , id]) => Number(id));
+  const ids = new Set<number>();
+  for (const [, time = '', launched, requeued] of lines) {
+    if (requeued) ids.delete(Number(requeued));
+    else if (Date.parse(time) < beforeS * 1000) ids.add(Number(launched));
+  }
+  return [...ids].slice(-launchesMax);
 }
 
 /** Returns a maintenance step for the active controller, which records each job that had already been launched and starts again. */
@@ -43,7 +49,9 @@ export function repeatedJobs(
     if (watch.atS !== atS) watch = watchOf(atS);
     const { answered, launchedOn, restarted } = watch;
     const request = { beforeS: atS };
-    for (const node of nodes.filter(({ id, state }) => state === 'alive' && !answered.has(id))) {
+    // The jobs of a node that shuts down are just being requeued.
+    const askable = nodes.filter(node => node.state === 'alive' && !isShuttingDown(node));
+    for (const node of askable.filter(({ id }) => !answered.has(id))) {
       const ids = await (node.id === self.id
         ? launchesBefore(host, request)
         : counterparts.ask(node, 'slurm.launches', request));

@@ -72,12 +72,12 @@ test('a dead machine is one problem with its consequences', () => {
 test("a role's own fault is the cause of what the other members notice", () => {
   const scene = new Scene('a', 'b', 'c');
   scene.report('a', 'home', 'file-server', {
-    ...failing(newProblem('volume-shut-down', { member: 'a' })),
+    ...failing(newProblem('volume-damaged', { why: 'XFS keeps shutting it down' })),
     status: {},
   });
   scene.report('a', 'slurm', 'controller', failing(newProblem('slurmctld-hung')));
   missFirst(scene, 'a', 'b', 'c');
-  assert.deepEqual(scene.after(600).codes, ['volume-shut-down', 'slurmctld-hung']);
+  assert.deepEqual(scene.after(600).codes, ['volume-damaged', 'slurmctld-hung']);
 });
 
 test('a lost quorum is one problem, and its fix does not need a leader', () => {

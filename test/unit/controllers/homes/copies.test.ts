@@ -1,11 +1,13 @@
 // What a member does with its copy of the shared folders.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { nextPiece } from '../../../../src/controllers/homes/comparison.ts';
 import { type CopyFacts, nextCopyStep } from '../../../../src/controllers/homes/copy-plan.ts';
 import { CopyRole } from '../../../../src/controllers/homes/copy-role.ts';
 import { creatorOf } from '../../../../src/controllers/homes/replica.ts';
 import { differingFiles } from '../../../../src/integrations/drbd/differences.ts';
 import { Device, stateIn } from '../../../../src/integrations/drbd/drbd.ts';
+import { Image } from '../../../../src/integrations/drbd/image.ts';
 import { machineObstacle } from '../../../../src/integrations/drbd/requirements.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
 import { clusterView, said, storageOn, viewNode } from '../../model/views.ts';
@@ -22,6 +24,7 @@ const stepFor = (line: string, change: Partial<CopyFacts> = {}) =>
     hasPeer: true,
     hasRightPeer: true,
     isExporting: true,
+    hasShutDown: false,
     stamp: 'fresh',
     isStandbyProven: false,
     wantsHandover: false,
@@ -76,6 +79,47 @@ test('a copy that DRBD knows to be behind never serves, whatever the log says', 
   assert.equal(stepFor(alone('UpToDate'), { role: 'standby' }), 'connect');
 });
 
+test('a standby with another stamp is overwritten only if it cannot be the newer one', () => {
+  const stepOf = (stamp: CopyFacts['stamp'], disk: string) =>
+    stepFor(`cs:StandAlone ro:Secondary/Unknown ds:${disk}/DUnknown   r-----`, { role: 'standby', stamp });
+  assert.deepEqual(
+    [stepOf('wrong', 'UpToDate'), stepOf('unknown', 'UpToDate'), stepOf('unknown', 'Inconsistent')],
+    ['reset', 'keep', 'reset'],
+  );
+});
+
+test('the monthly comparison waits for the night, unless somebody has asked or it is a month late', () => {
+  const dayMs = 24 * 3_600_000;
+  const pieceAt = (hour: number, ageDays: number, comparedGib = 0) => {
+    const wallMs = new Date(2027, 0, 6, hour).getTime();
+    return nextPiece(
+      { sizeGib: 1000, comparedGib, comparedAtMs: Math.max(0, wallMs - ageDays * dayMs) },
+      wallMs,
+    );
+  };
+  const first = { fromGib: 0, toGib: 32 };
+  assert.deepEqual([pieceAt(23, 29), pieceAt(6, 31), pieceAt(21, 31)], [undefined, undefined, undefined]);
+  assert.deepEqual(
+    [pieceAt(22, 31), pieceAt(5, 31), pieceAt(12, 61), pieceAt(12, Infinity)],
+    [first, first, first, first],
+  );
+  assert.deepEqual(pieceAt(2, 33, 992), { fromGib: 992, toGib: 1000 });
+});
+
+test('a copy does without flushes only with direct I/O, and from Linux 6.0 on', async () => {
+  const attributeWith = async (kernel: string, dio: string) => {
+    const host = new MemoryHost();
+    for (const program of ['chattr', 'sync']) host.programs.set(program, () => ({}));
+    host.put('/proc/sys/kernel/osrelease', `${kernel}\n`);
+    host.put('/sys/block/loop3/loop/dio', `${dio}\n`);
+    const isSynchronous = await new Image(host, '/copy').makeSynchronous('/dev/loop3');
+    return `${isSynchronous} ${host.commands[0]}`;
+  };
+  assert.equal(await attributeWith('6.1.0-30-amd64', '1'), 'true chattr +S /copy/files.img');
+  assert.equal(await attributeWith('5.15.0-130-generic', '1'), 'false chattr -S /copy/files.img');
+  assert.equal(await attributeWith('6.12.9', '0'), 'false chattr -S /copy/files.img');
+});
+
 test('a machine says what keeps it from having a copy', async () => {
   const host = new MemoryHost();
   host.put('/proc/filesystems', 'nodev\tnfsd\n\txfs\n');
@@ -103,7 +147,8 @@ test('a member deletes a copy that was given up, but not one from an earlier mem
     storage: { ...storageOn('a', 'b'), version: 9 },
   });
   const host = new MemoryHost();
-  host.programs.set('rm', () => ({}));
+  for (const program of ['rm', 'chattr']) host.programs.set(program, () => ({}));
+  host.programs.set('timeout', () => ({}));
   host.put('/srv/clusteros/home-c-0-4/member', creatorOf(view));
   host.put('/srv/clusteros/home-c-0-7/member', creatorOf({ ...view, clusterId: 'former' }));
   host.put('/srv/clusteros/home-c-0-5/member', 'removed');
@@ -115,7 +160,7 @@ test('a member deletes a copy that was given up, but not one from an earlier mem
     changeStorage: () => assert.fail(),
     record: async events => messages.push(...events.map(({ message }) => message)) > 0,
   }).pass(host, view);
-  assert.match(host.commands.join('\n'), /^rm .*home-c-0-4\.new$/);
+  assert.match(host.commands.join('\n'), /^systemd-run .* chattr -a \S+home-c-0-4\nrm .*home-c-0-4\.new$/);
   assert.match(messages.join(), /^c keeps its copy .*home-c-0-5:/);
 });
 

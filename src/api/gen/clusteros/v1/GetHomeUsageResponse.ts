@@ -7,10 +7,12 @@ export interface GetHomeUsageResponse {
   'usedBytes'?: (number | string | Long);
   'freeBytes'?: (number | string | Long);
   'folders'?: readonly (_clusteros_v1_HomeFolder)[];
+  'growthBytes'?: (number | string | Long);
 }
 
 export interface GetHomeUsageResponse__Output {
   'usedBytes': (number);
   'freeBytes': (number);
   'folders': (_clusteros_v1_HomeFolder__Output)[];
+  'growthBytes': (number);
 }
