@@ -28,7 +28,8 @@ export interface ViewNode {
   readonly state: MemberState;
   /**
    * How long the member has been dead or gone, in milliseconds; 0 if it is neither. The count restarts when this node itself was out of
-   * contact with the majority, because every other member looks dead from the wrong side of a partition.
+   * contact with the majority, because every other member looks dead from the wrong side of a partition. It also restarts when the
+   * member is resumed.
    */
   readonly awayMs: number;
   readonly capabilities: readonly Capability[];

@@ -484,3 +484,19 @@ scenario('S137: the copies meet again after one has booted a kernel that needs f
   }
   return world;
 });
+
+scenario('S138: a drained standby keeps its copy, also if it is resumed before it is back', 2, async seed => {
+  const trial = await Trial.formed(seed);
+  const { world, server, standby } = trial;
+  const copy = trial.volume?.standby?.id;
+  await trial.request(server, admin => drainMember(admin, { member: standby.name, ...forFans }));
+  await world.run(minuteMs);
+  trial.powerOff(standby);
+  await world.run(3 * replacedAfterMs);
+  await trial.request(server, admin => resumeMember(admin, { member: standby.name }));
+  await world.run(2 * minuteMs);
+  assert.equal(trial.volume?.standby?.id, copy);
+  await world.runUntil(() => trial.standby !== standby, 2 * replacedAfterMs, 'a new standby');
+  trial.powerOn(standby);
+  return await trial.finish();
+});

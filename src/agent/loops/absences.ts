@@ -27,6 +27,11 @@ export class Absences {
     else this.#sinceMs.delete(id);
   }
 
+  /** Records that a member's planned absence is over. If it is still away, it is late only from now on. */
+  resumed(id: string): void {
+    if (this.#sinceMs.has(id)) this.#sinceMs.set(id, this.#nowMs());
+  }
+
   /** See `ViewNode.awayMs`. */
   awayMs(id: string, state: MemberState): number {
     this.changed(id, state);

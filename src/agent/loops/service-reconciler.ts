@@ -9,6 +9,7 @@ import { decidePhases } from '../../model/availability.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
+import { endedEvacuations } from '../../model/state/drains.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import { decideStorageMove } from '../../operations/move-storage.ts';
 import { decideRebootDrains } from '../../operations/reboot/reboot.ts';
@@ -128,6 +129,7 @@ export class ServiceReconciler {
     const { assignments, nodes } = after;
     const needsPass = differsForRoles(before, after);
     this.generation.applied(needsPass);
+    for (const id of endedEvacuations(before, after)) this.absences.resumed(id);
     this.#roleLease.decided(assignments, isAlone(nodes));
     if (Object.keys(nodes).length !== Object.keys(before.nodes).length && assignments.length === 0)
       this.#nodesSettledAtMs = this.#context.environment.nowMs() + settleMs;

@@ -15,6 +15,12 @@ export const shutdownOwner = 'shutdown';
 export const evacuates = (reasons: Reasons): boolean =>
   ['operator', 'reboot', 'upgrade', 'leave', shutdownOwner].some(owner => owner in reasons);
 
+/** Returns the IDs of the nodes that were going to stop in `before`, and are not in `after`. */
+export function endedEvacuations(before: ClusterState, after: ClusterState): readonly string[] {
+  const isEvacuated = ({ drains }: ClusterState, id: string) => evacuates(reasonsOf(drains[id]));
+  return Object.keys(before.drains).filter(id => isEvacuated(before, id) && !isEvacuated(after, id));
+}
+
 const summaryOf = (reasons: Reasons) => Object.values(reasons).join('; ');
 
 export function addReason(state: ClusterState, command: CommandOf<'drain'>, index: number): Change {
