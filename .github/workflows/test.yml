@@ -22,7 +22,7 @@ jobs:
       - run: apt-get update && apt-get install --yes ca-certificates git make zstd
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
-        with: { go-version: '1.26', cache: false }
+        with: { go-version: '1.27', cache: false }
       - run: git config --global safe.directory "$PWD" && ln -s "$(go env GOROOT)" /usr/local/go
       # The container has the runner's kernel, on which Ubuntu 24.04 keeps ordinary users from creating user namespaces.
       - run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e $f ] || echo 0 >$f

@@ -10,9 +10,11 @@ import { goProgram, runGo } from './go.ts';
 /** The tests also use this version of Tailscale. */
 export const tailscaleSource = {
   module: 'tailscale.com',
-  version: '1.102.3',
+  version: '1.106.7',
   /** The Go version that Tailscale's go.mod requires. */
-  go: '1.26.6',
+  go: '1.27.4',
+  /** Releases in place of untagged commits that Tailscale's go.mod names, which not every module proxy serves. */
+  requires: 'require github.com/creack/pty v1.1.25\n',
 } as const;
 const { module, version } = tailscaleSource;
 
@@ -48,7 +50,7 @@ export async function tailscalePackage(
   // provide.
   writeFileSync(
     join(work, 'go.mod'),
-    `module clusteros.invalid/image\n\ngo ${tailscaleSource.go}\n\nrequire ${module} v${version}\n`,
+    `module clusteros.invalid/image\n\ngo ${tailscaleSource.go}\n\nrequire ${module} v${version}\n${tailscaleSource.requires}`,
   );
   const bin = join(work, 'bin');
   const env = { GOFLAGS: '', CGO_ENABLED: '0', GOARCH: architecture, GOOS: 'linux' };

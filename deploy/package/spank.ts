@@ -49,6 +49,8 @@ export const fuseStandIns: readonly Entry[] = ['squashfuse_ll', 'fuse-overlayfs'
 /** @throws BuildError */
 function compile(architecture: ArchitectureName, source: string, library: string, macros: object): void {
   run(compilerFor(architecture), [
+    // C23, by the name that the cross compilers of Debian 12 know too.
+    '-std=gnu2x',
     // Without the C library, the result asks for no version of it, and loads on every release.
     ...'-shared -fPIC -nostdlib -s -O2 -Wall -Wno-unused-result -Werror'.split(' '),
     ...Object.entries(macros).map(([name, value]) => `-D${name}=${value}`),

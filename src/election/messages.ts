@@ -225,12 +225,7 @@ export type ElectionEffect =
 
 /** A conflict between nodes. Only an operator can resolve it. */
 export type Conflict =
-  | 'two-clusters'
-  | 'foreign-cluster'
-  | 'too-old'
-  | 'unapproved'
-  | 'log-lost'
-  | 'false-message';
+  'two-clusters' | 'foreign-cluster' | 'too-old' | 'unapproved' | 'log-lost' | 'false-message';
 
 export interface Proposal {
   readonly request: number;

@@ -38,7 +38,7 @@ export async function doomedOperator(): Promise<string | undefined> {
   const { users } = await readRecord(host, recordFileIn(dirname(values.clusterKey)));
   // The login UID stays the same through sudo and su (audit_setloginuid(3)), but only PAM sets it.
   const uids = [await textOrEmpty(host, '/proc/self/loginuid')];
-  for (let pid = String(process.ppid); Number(pid) > 1; ) {
+  for (let pid = String(process.ppid); Number(pid) > 1;) {
     const status = await textOrEmpty(host, `/proc/${pid}/status`);
     uids.push(/^Uid:\s+(\d+)/m.exec(status)?.[1] ?? '');
     pid = /^PPid:\s+(\d+)/m.exec(status)?.[1] ?? '';

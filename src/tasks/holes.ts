@@ -103,7 +103,7 @@ export function fewerPaths(
   max = patternsPerUserMax,
 ): readonly string[] {
   const paths = new Set(all);
-  for (let hasChanged = true; hasChanged && paths.size > max; ) {
+  for (let hasChanged = true; hasChanged && paths.size > max;) {
     hasChanged = false;
     for (const [folder, inside] of [...Map.groupBy(paths, path => dirname(path))].sort(
       (a, b) => b[1].length - a[1].length,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pendingSuffix } from '../../src/model/tasks.ts';
 import { makeLongPath } from '../harness/cluster/people.ts';
 import { must } from '../harness/command.ts';

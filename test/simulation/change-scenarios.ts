@@ -62,7 +62,7 @@ inWorld('S34: a cluster grows while leaders crash between the steps', 6, 20, asy
   let crashes = 0;
   const known = new Map<string, string>();
   const step = async (durationMs: number) => {
-    for (const untilMs = world.timeline.nowMs + durationMs; world.timeline.nowMs < untilMs; ) {
+    for (const untilMs = world.timeline.nowMs + durationMs; world.timeline.nowMs < untilMs;) {
       await world.run(5);
       const leader = world.leader();
       if (!leader?.agent) continue;

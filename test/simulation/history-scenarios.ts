@@ -76,7 +76,7 @@ async function crashAheadOfVoter(
 
 /** Advances time, while idle clients start new requests at random. */
 async function drive(world: World, clients: readonly RegisterClient[], durationMs: number): Promise<void> {
-  for (const untilMs = world.timeline.nowMs + durationMs; world.timeline.nowMs < untilMs; ) {
+  for (const untilMs = world.timeline.nowMs + durationMs; world.timeline.nowMs < untilMs;) {
     for (const client of clients) if (world.random() < 0.25) client.begin();
     await world.run(15);
   }

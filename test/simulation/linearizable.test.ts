@@ -1,7 +1,7 @@
 // Tests the linearizability checker with histories that are known to be good or bad.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Operation, whyNotLinearizable } from './linearizable.ts';
 
 const forEver = Number.POSITIVE_INFINITY;

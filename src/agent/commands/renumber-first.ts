@@ -19,7 +19,7 @@ export async function renumberFirst(
   const look = () =>
     advancePlan(host, joinPlanIn(dirname(clusterKey))).then(waiting => waiting?.text ?? '', messageOf);
   if (process.geteuid?.() !== 0) return;
-  for (let waiting = await look(); waiting !== ''; ) {
+  for (let waiting = await look(); waiting !== '';) {
     log.info({ event: 'agent.waiting' }, waiting);
     onStatus(waiting);
     await clearAdminSocket(socket);

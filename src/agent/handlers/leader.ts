@@ -73,7 +73,7 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
   const isDone = () =>
     target === '' ? !['', former].includes(agent.leadership.leader) : agent.leadership.leader === target;
   let refused = '';
-  for (const untilMs = agent.nowMs + handOverTimeoutMs; !isDone() && agent.nowMs < untilMs; ) {
+  for (const untilMs = agent.nowMs + handOverTimeoutMs; !isDone() && agent.nowMs < untilMs;) {
     const { leader } = agent.leadership;
     if (leader !== '')
       refused = await peers.handOver(peerNamed(agent, leader), target).catch(({ message }: Error) => message);

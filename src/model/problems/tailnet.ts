@@ -71,7 +71,7 @@ export const tailnet = {
   'tailscaled-unreadable': {
     severity: 'error',
     text: 'unexpected response from tailscaled to {what} ({why})',
-    fix: 'check the version with "tailscale version": ClusterOS supports 1.80 to 1.102',
+    fix: 'check the version with "tailscale version": ClusterOS supports 1.80 to 1.106',
   },
   'tailscaled-starting': { severity: 'progress', text: 'tailscaled has just started' },
   'control-server-silent': {

@@ -47,7 +47,7 @@ test('agents that are killed at random times lose no acknowledged write', async 
   await cluster.start(3);
   await trial.begin();
   t.diagnostic(`seed ${trial.seed}`);
-  for (let kills = 0; kills < killsMin; ) {
+  for (let kills = 0; kills < killsMin;) {
     await trial.progress(1 + Math.floor(trial.random() * 20));
     const order = trial.shuffled(names());
     const victims = order.slice(0, trial.pick([1, 1, 1, 2, 3]));

@@ -69,7 +69,7 @@ test(`in ${trials} trials, the newest remaining datastore contains every acknowl
     await startByHand(host, 'server', joins);
     await untilNodes(first, i + 2);
   }
-  for (let trial = 1; trial <= trials; ) {
+  for (let trial = 1; trial <= trials;) {
     const key = `k${trial}`;
     const acknowledged = await writeAndDie(lab.hosts, key);
     const ends = new Map<Host, LogEnd>();

@@ -62,7 +62,7 @@ export const isBuilt = (version = k3sVersion) => existsSync(join(buildFolder(ver
 /** Lists everything that is missing on this machine to compile k3s; empty when nothing is missing. */
 export function missingForBuild(): string {
   const missing = [
-    goProgram() === undefined && 'Go 1.26 or later (https://go.dev/dl)',
+    goProgram() === undefined && 'Go 1.27 or later (https://go.dev/dl)',
     spawnSync('gcc', ['--version']).status !== 0 && 'gcc (package gcc)',
     !existsSync('/usr/include/sqlite3.h') && 'sqlite3.h (package libsqlite3-dev)',
   ];

@@ -156,7 +156,7 @@ async function buildModule(
 ): Promise<void> {
   const folder = join(cacheFolder, basename(path));
   mkdirSync(folder, { recursive: true });
-  const lines = [`module clusteros.invalid/${basename(path)}`, 'go 1.26.0', `require ${path} ${version}`];
+  const lines = [`module clusteros.invalid/${basename(path)}`, 'go 1.27.0', `require ${path} ${version}`];
   writeFileSync(join(folder, 'go.mod'), `${lines.join('\n\n')}\n`);
   await go(folder, ['build', ...flags, '-v', '-o', out, path], report, env);
 }

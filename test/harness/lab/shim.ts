@@ -26,7 +26,7 @@ export function compileShim(
   const shim = join(folder, `${name}.so`);
   const warnings = ['-Wall', '-Wextra', '-Werror'];
   const kind = name === 'delay-line' ? [] : ['-shared', '-fPIC'];
-  const args = [...warnings, '-O1', ...kind, '-o', shim, source, '-ldl', '-pthread'];
+  const args = ['-std=gnu2x', ...warnings, '-O1', ...kind, '-o', shim, source, '-ldl', '-pthread'];
   const { status, stderr } = spawnSync('gcc', args, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`gcc could not compile ${source}: ${stderr}`);
   return { shim, remove: () => rmSync(folder, { recursive: true }) };

@@ -26,6 +26,8 @@ interface Source {
   readonly version: string;
   /** Go version that the module's go.mod requires. */
   readonly go: string;
+  /** Further lines of go.mod. */
+  readonly requires?: string;
   /** Paths of the commands, relative to the module. */
   readonly commands: readonly string[];
   /** Paths of additional files to copy from the sources, relative to the module. */
@@ -38,6 +40,7 @@ const sources: readonly Source[] = [
     module: tailscaleSource.module,
     version: `v${tailscaleSource.version}`,
     go: tailscaleSource.go,
+    requires: tailscaleSource.requires,
     commands: ['cmd/tailscale', 'cmd/tailscaled'],
     files: ['cmd/tailscaled/tailscaled.service', 'cmd/tailscaled/tailscaled.defaults'],
     flags: [`-tags=${omitted.map(name => `ts_omit_${name}`).join(',')}`],
@@ -45,8 +48,8 @@ const sources: readonly Source[] = [
   {
     // headscale supports the ten latest Tailscale releases at the time of its own release, and newer ones.
     module: 'github.com/juanfont/headscale',
-    version: 'v0.29.2',
-    go: '1.26.4',
+    version: 'v0.29.3',
+    go: '1.26.5',
     commands: ['cmd/headscale'],
     files: [],
     flags: [],
@@ -89,7 +92,7 @@ const stampOf = ({ module }: Source) => join(folder, `${module.replaceAll('/', '
  * which some module proxies do not have.
  */
 function build(source: Source): void {
-  const { module, version, go, commands, files, flags } = source;
+  const { module, version, go, requires = '', commands, files, flags } = source;
   const program = goProgram();
   if (program === undefined) throw new Error('Go is not installed');
   const wrapper = join(folder, 'module');
@@ -98,7 +101,7 @@ function build(source: Source): void {
   mkdirSync(toolsFolder, { recursive: true });
   writeFileSync(
     join(wrapper, 'go.mod'),
-    `module clusteros.invalid/tools\n\ngo ${go}\n\nrequire ${module} ${version}\n`,
+    `module clusteros.invalid/tools\n\ngo ${go}\n\nrequire ${module} ${version}\n${requires}`,
   );
   const fresh = join(folder, 'fresh');
   const paths = commands.map(command => `${module}/${command}`);

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { backupFrom, backupText } from '../../../src/agent/handlers/state-backup.ts';
 import { decodeFrame } from '../../../src/agent/peers/codec.ts';
 import { definitions } from '../../../src/agent/registry.ts';

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { wifiCards, wifiNetplan } from '../../../src/boot/wifi/netplan.ts';
 import { secretsOf, type WifiSettings, wifiSettingsFrom } from '../../../src/boot/wifi/settings.ts';

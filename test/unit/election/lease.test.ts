@@ -1,7 +1,7 @@
 // Tests the lease: the time up to which a node has received every committed entry.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Lease } from '../../../src/election/lease.ts';
 
 test('a confirmed round extends the lease to the time of the answer that the round echoes', () => {

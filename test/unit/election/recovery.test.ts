@@ -1,7 +1,7 @@
 // Tests the rules of the cluster state: sessions, removed nodes, recovery, and snapshots from other versions.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Entry } from '../../../src/election/entry.ts';
 import { recoveryIndexGap } from '../../../src/election/limits.ts';
 import { planRecovery } from '../../../src/election/recovery.ts';

@@ -1,7 +1,7 @@
 // Tests the transfer of snapshots in chunks.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   snapshotBytesMax,
   snapshotChunkBytes,

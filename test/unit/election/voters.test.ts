@@ -1,7 +1,7 @@
 // Tests the choice of voters and learners.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { learnersMax, replaceVoterAfterMs, spreadVotersAfterMs } from '../../../src/election/limits.ts';
 import type { Configuration } from '../../../src/election/quorum.ts';
 import { decideConfiguration, explainVoter, type VoterCandidate } from '../../../src/election/voters.ts';

@@ -1,7 +1,7 @@
 // Tests that merging member records gives the same result in any order.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { accusationsMax } from '../../../src/membership/limits.ts';
 import {
   type Accusation,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fullMeshMembersMax, streamsMax } from '../../../src/membership/limits.ts';
 import { Neighbourhood, neighboursFor, neighboursOf } from '../../../src/membership/rings.ts';
 

@@ -1,7 +1,7 @@
 // Tests how long a suspicion lasts.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   goneHoldMs,
   silentHoldMs,

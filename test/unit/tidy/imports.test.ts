@@ -256,7 +256,7 @@ function roomsOf(place: string): Map<string, Set<string>> {
 /** The entries that are in a circle of imports, or import one. */
 function circleIn(imports: Map<string, Set<string>>): readonly string[] {
   // Repeatedly remove the entries that import none of the remaining ones.
-  for (let isChanged = true; isChanged; ) {
+  for (let isChanged = true; isChanged;) {
     isChanged = false;
     for (const [name, imported] of imports)
       if ([...imported].every(each => !imports.has(each))) isChanged = imports.delete(name);

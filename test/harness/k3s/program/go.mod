@@ -2,7 +2,7 @@
 // k3s itself is a copy of its module in the cache, with its manifests and simulated_node.go added.
 module clusteros.invalid/k3s
 
-go 1.26.0
+go 1.27.0
 
 require github.com/k3s-io/k3s v1.35.1-0.20260211145931-c5b158798933
 

@@ -2,7 +2,7 @@
 // first server, and an odd number of servers in the end.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decideK3s, removalRefusal } from '../../../../src/integrations/k3s/leader/decide.ts';
 import { hasNeverJoined, mayLose } from '../../../../src/integrations/k3s/leader/failed-joins.ts';
 

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { accountingFromStart } from '../../../../src/integrations/slurm/config/settings-check.ts';
 import { partsOf } from '../../../../src/integrations/slurm/names.ts';
 import { decideSlurm } from '../../../../src/integrations/slurm/plan/decide.ts';
