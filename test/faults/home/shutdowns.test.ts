@@ -88,7 +88,7 @@ step('of three machines, the server hands the folders and the SLURM controller o
   await shutDown(lab, server);
   assert.match(
     await asRoot(c, 'clusterctl service show slurm'),
-    new RegExp(`(?!${server.name})node-. +controller +ready`),
+    new RegExp(`controller +(?!${server.name})node-. +ready`),
   );
   t.diagnostic(await job.finish(c));
   assert.doesNotMatch(await asRoot(c, 'clusterctl events'), /serves the shared folders now, because/);
