@@ -116,7 +116,7 @@ async function storageFindings(host: Host, usesTailnet: boolean): Promise<readon
   return usesTailnet
     ? []
     : warning(
-        "without Tailscale, the shared folders cross the network unencrypted, and whoever takes a member's address can change them",
+        "without Tailscale, the shared folders cross the network unencrypted, and whoever takes a member's address can change them. In return, they create files about twice as fast",
         'use a network that only the members are on',
       );
 }
