@@ -1,5 +1,6 @@
 // The room of the shared folders: how much they take, what keeps it, and what happens when the disks around them fill.
 import assert from 'node:assert/strict';
+import { diskSpareInodes } from '../../../src/agent/limits.ts';
 import { atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
 import { boot, rolesIn, SyncedWriter, volumeGib } from '../../harness/cluster/replicated.ts';
@@ -119,8 +120,9 @@ step('the server loses power while the volume grows', async t => {
 
 const exhaustions = {
   blocks: `fallocate -l 1T ${filler} || true; head -c 1G /dev/zero >>${filler} || true`,
+  // The agent gives up its spare inodes at once.
   inodes: `mkdir ${filler}; cd ${filler}; python3 -c 'import os
-for n in range(10**7): os.mknod(str(n))' || test $(df --output=iavail / | tail -1) -lt 100`,
+for n in range(10**7): os.mknod(str(n))' || test $(df --output=iavail / | tail -1) -lt ${diskSpareInodes + 100}`,
 };
 for (const [what, exhaust] of Object.entries(exhaustions))
   step(`the standby's system disk has no ${what} left, and it still takes over`, async t => {
