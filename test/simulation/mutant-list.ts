@@ -18,7 +18,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'storage: the volume grows while the room of a copy is unknown',
       caughtBy: 'S133',
-      saying: 'outgrown',
+      saying: 'I26',
       from: 'memberOfUnknownRoom(view) ? (view.storage.volume?.sizeGib ?? 0) : capacityGib(view)',
       to: 'capacityGib(view)',
     },

@@ -357,7 +357,7 @@ scenario(
     ]) {
       strike();
       await world.run(4 * minuteMs);
-      assert.equal(trial.volume?.sizeGib, 6, 'the volume has outgrown the standby');
+      assert.equal(trial.volume?.sizeGib, 6, 'I26: the volume has outgrown the standby');
       await trial.finish();
     }
     // The room goes between the report and the reservation, and the standby then reboots.
