@@ -1,5 +1,6 @@
 // Lists the distribution packages in the image, in addition to the essential ones, grouped by purpose.
 import { storagePackages } from '../../src/model/home.ts';
+import { jobPackages } from '../../src/model/releases.ts';
 import { architectures } from '../package/architectures.ts';
 import { distributions } from './distributions.ts';
 import type { ImageSettings } from './settings.ts';
@@ -8,7 +9,7 @@ import type { ImageSettings } from './settings.ts';
 const suitesWithRepart: ReadonlySet<string> = new Set(['bookworm', 'jammy', 'noble']);
 
 /** What researchers need on their first day. The build adds uv. */
-const researchTools = ['acl', 'git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux'];
+const researchTools = ['acl', 'git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux', ...jobPackages];
 /** A release adds Apptainer itself. */
 const forApptainer = ['fuse-overlayfs', 'fuse3', 'squashfs-tools', 'squashfuse'];
 /** A release puts clusteros-slurm in place of Debian's, whose packages bring its other libraries. */

@@ -11,7 +11,7 @@ import { makeExecutable } from './executable.ts';
 import { workFolder } from './folders.ts';
 import { runtimeFor } from './runtime.ts';
 import type { PackageSettings } from './settings.ts';
-import { compilerPackage, reserveGuard, spankPlugins } from './spank.ts';
+import { compilerPackage, jobCp, pamModule, reserveGuard, spankPlugins } from './spank.ts';
 import { megabytes, requirePrograms, sizeOf, step } from './tools.ts';
 
 /** The programs that `buildPackages` runs, each with its Debian package. */
@@ -52,6 +52,8 @@ export async function buildPackages(settings: PackageSettings): Promise<readonly
   const plugins = await step('SPANK plugin', () => [
     ...spankPlugins(root, architecture, work),
     reserveGuard(root, architecture, work),
+    pamModule(root, architecture, work),
+    ...jobCp(root, architecture, work),
   ]);
   const notices = `Node.js\n\n${runtime.licence}\n${noticesOf(root, packages)}`;
   const debs = await step('manual pages', () => [

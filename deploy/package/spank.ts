@@ -1,12 +1,14 @@
-// Compiles the SPANK plugin (src/jobs/spank.c), and the library that slurmd preloads.
+// Compiles the SPANK plugin (src/jobs/spank.c), the libraries that slurmd and the cp of jobs preload, and the PAM module for sessions in jobs.
 import { join } from 'node:path';
 import { firstUserId } from '../../src/host/limits.ts';
 import { readScript, withVariables } from '../../src/host/scripts.ts';
-import { files } from '../../src/integrations/slurm/names.ts';
+import { files, folders } from '../../src/integrations/slurm/names.ts';
 import { manifestTypes } from '../../src/jobs/images/registry.ts';
 import {
   containerScript,
+  folderVariable,
   fuseHelpers,
+  jobCommands,
   jobProgram,
   pluginFor,
   pluginReleases,
@@ -68,6 +70,7 @@ export function spankPlugins(root: string, architecture: ArchitectureName, work:
       // SLURM_VERSION_NUM in slurm_version.h.
       SLURM_RELEASE: (year << 16) + (month << 8),
       RESOLVE_SCRIPT: JSON.stringify(resolveScript),
+      FOLDER_VARIABLE: JSON.stringify(folderVariable),
       CONTAINER_SCRIPT: JSON.stringify(containerScript),
     });
     return { path: pluginFor(release), copy };
@@ -80,4 +83,24 @@ export function reserveGuard(root: string, architecture: ArchitectureName, work:
   const copy = join(work, 'spare-reserve.so');
   compile(architecture, source, copy, { FIRST_USER_ID: firstUserId });
   return { path: files.reserveGuard, copy };
+}
+
+/** @throws BuildError */
+export function pamModule(root: string, architecture: ArchitectureName, work: string): Entry {
+  const source = join(root, 'src/integrations/slurm/config/enter-job.c');
+  const copy = join(work, 'pam_enter_job.so');
+  compile(architecture, source, copy, { NAMESPACES: JSON.stringify(folders.namespaces) });
+  return { path: files.enterJob, copy };
+}
+
+/** @throws BuildError */
+export function jobCp(root: string, architecture: ArchitectureName, work: string): Entry[] {
+  const library = '/usr/lib/clusteros/skip-nfs-acl.so';
+  const copy = join(work, 'skip-nfs-acl.so');
+  compile(architecture, join(root, 'src/jobs/skip-nfs-acl.c'), copy, {});
+  const text = withVariables(readScript(new URL('../../src/jobs/cp.sh', import.meta.url)), { library });
+  return [
+    { path: library, copy },
+    { path: `${jobCommands}/cp`, text, mode: 0o755 },
+  ];
 }

@@ -12,10 +12,11 @@ import { factLengthMax, gpuQueryTimeoutMs } from './limits.ts';
 import { definitions } from './registry.ts';
 
 export async function machineFacts(host: Host): Promise<Facts> {
-  const [cpuinfo, meminfo, kernel, arch, os, machineId, link, versions, gpus] = await Promise.all([
+  const [cpuinfo, meminfo, kernel, hostName, arch, os, machineId, link, versions, gpus] = await Promise.all([
     fileText(host, '/proc/cpuinfo'),
     fileText(host, '/proc/meminfo'),
     fileText(host, '/proc/sys/kernel/osrelease'),
+    fileText(host, '/proc/sys/kernel/hostname'),
     outputOf(host, 'uname', ['-m'], versionQueryTimeoutMs),
     systemOf(host).then(
       ({ name, release }) => release && name,
@@ -32,6 +33,7 @@ export async function machineFacts(host: Host): Promise<Facts> {
   const facts: Facts = {
     arch: printable(arch),
     kernel: printable(kernel),
+    hostName: printable(hostName),
     os: printable(os ?? ''),
     machineId,
     link,

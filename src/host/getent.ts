@@ -44,7 +44,7 @@ export async function idsOf(
 /** Returns the lines of /etc/passwd or /etc/group, each split into its fields. */
 export async function localEntries(
   host: Host,
-  database: 'passwd' | 'group',
+  database: 'passwd' | 'group' | 'shadow',
 ): Promise<readonly (readonly string[])[]> {
   const lines = (await textOrEmpty(host, `/etc/${database}`)).split('\n');
   return lines.filter(line => line !== '').map(line => line.split(':'));

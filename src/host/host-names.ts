@@ -1,6 +1,6 @@
 // Makes each member's name resolve to its cluster address (hosts(5)). Debian resolves a machine's own name to 127.0.1.1, where the other
 // nodes of a job cannot reach it.
-import type { ClusterView } from '../model/view.ts';
+import type { ClusterView, ViewNode } from '../model/view.ts';
 import { Block } from './blocks.ts';
 import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
@@ -37,22 +37,37 @@ export async function writeHosts(host: Host, entries: readonly Entry[]): Promise
   if (wanted !== present) await host.writeFile(hostsFile, wanted, { mode: 0o644 });
 }
 
+const isHostName = (name: string) => /^(?!localhost$)\w[\w.-]*$/i.test(name);
+
+/**
+ * The host name of a member that has another name in the cluster. Job scripts tell the other nodes to connect to `$(hostname)`. Empty if
+ * the host name could also mean another member, such as `debian`. Pure.
+ */
+export function aliasesOf(node: ViewNode, nodes: readonly ViewNode[]): readonly string[] {
+  const { hostName = '' } = node.facts;
+  const isSame = (other = '') => other.toLowerCase() === hostName.toLowerCase();
+  const isTaken = nodes.some(each => isSame(each.name) || (each !== node && isSame(each.facts.hostName)));
+  return isHostName(hostName) && !isTaken ? [hostName] : [];
+}
+
 /** @param peers the `peers` of node.yaml. The agent must be able to look these up in DNS when they have moved */
 export async function keepHostNames(
   host: Host,
   { nodes, self }: ClusterView,
   peers: readonly string[],
 ): Promise<void> {
-  const isName = (name: string) => /^(?!localhost$)\w[\w.-]*$/i.test(name);
   const hostName = (await textOrEmpty(host, '/proc/sys/kernel/hostname')).trim();
-  const alias = isName(hostName) && nodes.every(({ name }) => name !== hostName) ? [hostName] : [];
+  const alias = isHostName(hostName) && nodes.every(({ name }) => name !== hostName) ? [hostName] : [];
   const entries = nodes
-    .filter(({ name, ip }) => isName(name) && /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(ip))
+    .filter(({ name, ip }) => isHostName(name) && /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(ip))
     .filter(
       ({ name, state }) =>
         !['dead', 'left'].includes(state) || !peers.some(peer => peer.startsWith(`${name}:`)),
     )
-    .map(({ id, name, ip }) => ({ ip, names: id === self.id ? [name, ...alias] : [name] }));
+    .map(node => ({
+      ip: node.ip,
+      names: [node.name, ...(node.id === self.id ? alias : aliasesOf(node, nodes))],
+    }));
   // A minimal system may not know this name.
   const hasLocalhost = /^[\d.]+\s[^#\n]*\blocalhost\b/m.test(
     hostsText(await textOrEmpty(host, hostsFile), []),

@@ -1,4 +1,5 @@
 // The SPANK plugin that gives srun, sbatch and salloc the option --container-image (spank(8)). It only carries the options to the nodes.
+// It also notes the folder of a step, and keeps a job's request from the jobs that it submits.
 // It is built without SLURM's headers, once for each release in src/model/containers.ts, which also defines the macros.
 #define _GNU_SOURCE
 #include <stdio.h>
@@ -15,7 +16,13 @@ struct spank_option {
 };
 int spank_option_register(spank_t, struct spank_option *);
 int spank_remote(spank_t);
+int spank_context(void);
+enum { context_srun = 1, context_allocator = 3 };
 int spank_prepend_task_argv(spank_t, int argc, const char *argv[]);
+
+// From src/common/slurm_opt.h. SPANK has no call for SLURM's own options, and only its commands have these.
+extern char opt __attribute__((weak));
+char *slurm_option_get(void *options, const char *name) __attribute__((weak));
 
 const char plugin_name[] = "clusteros";
 const char plugin_type[] = "spank";
@@ -57,7 +64,45 @@ static int remember(int at, const char *value, int remote) {
   return 0;
 }
 
+// SLURM describes a job or a step in variables that begin with these texts, and srun takes them as options. A job that is submitted from
+// inside would inherit those that it does not set itself, such as --mem beside its own --mem-per-cpu, which srun refuses.
+static const char *const described[] = {
+  "SLURM_CPU_BIND",   "SLURM_CPUS_PER_",  "SLURM_DISTRIBUTION=", "SLURM_GPU_",       "SLURM_GPUS",
+  "SLURM_HET_SIZE=",  "SLURM_JOB_GPUS=",  "SLURM_MEM_BIND",      "SLURM_MEM_PER_",   "SLURM_NPROCS=",
+  "SLURM_NTASKS",     "SLURM_OVERCOMMIT=", "SLURM_RESTART_COUNT=", "SLURM_STEP",      "SLURM_THREADS_PER_CORE=",
+  "SLURM_TRES_",      "SLURM_PMIX",       "PMIX_",
+};
+
+static int is_described(const char *variable) {
+  // People set these themselves.
+  if (strncmp(variable, "PMIX_MCA_", strlen("PMIX_MCA_")) == 0) return 0;
+  for (size_t at = 0; at < sizeof described / sizeof *described; at++)
+    if (strncmp(variable, described[at], strlen(described[at])) == 0) return 1;
+  return 0;
+}
+
+static void forget_outer_job(void) {
+  // unsetenv moves the later variables forward.
+  size_t count = 0;
+  while (environ[count]) count++;
+  while (count-- > 0) {
+    if (!environ[count] || !is_described(environ[count])) continue;
+    char *own_name = strndup(environ[count], strcspn(environ[count], "="));
+    if (!own_name) fail("out of memory");
+    unsetenv(own_name);
+    free(own_name);
+  }
+}
+
+// For task-prolog.sh. srun sets its option --chdir to the present folder.
+static void note_folder(void) {
+  char *folder = &opt && slurm_option_get ? slurm_option_get(&opt, "chdir") : NULL;
+  if (folder && *folder == '/') setenv(FOLDER_VARIABLE, folder, 1);
+  else unsetenv(FOLDER_VARIABLE);
+}
+
 int slurm_spank_init(spank_t spank, int argc, char **argv) {
+  if (spank_context() == context_allocator && getenv("SLURM_JOB_ID")) forget_outer_job();
   for (int at = 0; at < option_count; at++) {
     options[at].has_arg = options[at].arginfo != NULL;
     options[at].val = at;
@@ -71,6 +116,7 @@ int slurm_spank_init(spank_t spank, int argc, char **argv) {
 // that start with SLURM_ even with --export=NONE.
 int slurm_spank_init_post_opt(spank_t spank, int argc, char **argv) {
   if (spank_remote(spank)) return 0;
+  if (spank_context() == context_srun) note_folder();
   for (int at = 0; at < option_count; at++)
     if (given[at] && !given[image] && !given[name]) fail("the options for a container need --container-image");
   if (given[save]) fail("--container-save is not supported\nhint: create an image with \"apptainer build\"");

@@ -12,3 +12,7 @@ export const containerScript = '/etc/slurm/clusteros-container';
 /** SLURM loads only a plugin for its own release. Releases before 23.11 lack spank_prepend_task_argv. */
 export const pluginReleases: readonly string[] = ['23.11', '24.05', '24.11', '25.05', '25.11'];
 export const pluginFor = (release: string) => `/usr/lib/clusteros/spank-${release}.so`;
+/** Has the folder in which a job or a step is meant to start. */
+export const folderVariable = 'SLURM_CLUSTEROS_FOLDER';
+/** Has the cp of jobs (src/jobs/cp.sh). */
+export const jobCommands = '/usr/lib/clusteros/job-commands';

@@ -35,6 +35,8 @@ export const factsShape = z
     kernel: safeText,
     /** Such as `debian 13`. */
     os: safeText,
+    /** As `hostname` prints it. It differs from the member's name after a rename. */
+    hostName: safeText,
     /** A hash that identifies the hardware. */
     machineId: safeText,
     /** The interface of the default route. */

@@ -4,6 +4,8 @@
 export const sharedFolder = '/cluster';
 export const homesFolder = `${sharedFolder}/home`;
 export const projectsFolder = `${sharedFolder}/projects`;
+/** The lab's module files for Lmod. */
+export const modulesFolder = `${sharedFolder}/modules`;
 
 export const isShared = (path: string): boolean => `${path}/`.startsWith(`${sharedFolder}/`);
 

@@ -38,6 +38,21 @@ export const jobFilterShape = z.object({
   offset: count,
 });
 
+export const resourceKinds = ['gpus', 'shards', 'memoryMib', 'cores'] as const;
+
+/** What a waiting job lacks on the machines that could run it. */
+const shortageShape = z.object({
+  resource: z.enum(resourceKinds),
+  /** How much the job needs on a machine, and the most that is free on one. */
+  needed: count,
+  free: count,
+  /** The running jobs that have it, beginning with the first to reach its time limit. `untilMs` is 0 for a job without one. */
+  holders: z.array(z.object({ id: text, user: text, nodes: text, amount: count, untilMs: count })),
+  /** The number of further such jobs. */
+  others: count,
+});
+export type Shortage = z.infer<typeof shortageShape>;
+
 /** For a waiting job, `startedAtMs` is SLURM's estimate. */
 export const jobFactsShape = z.object({
   ...common,
@@ -64,6 +79,7 @@ export const jobFactsShape = z.object({
   cancelledBy: text,
   /** Paths that the job's owner has chosen. */
   outputs: z.array(text),
+  shortage: shortageShape.optional(),
 });
 export type JobFacts = z.infer<typeof jobFactsShape>;
 

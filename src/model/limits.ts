@@ -94,3 +94,7 @@ export const reportListMax = 16;
 
 /** Size in bytes of JSON from which a report gets no further problems, so that all reports fit into the member record. */
 export const problemBytesMax = 600;
+/** More cores than any machine has. */
+export const coresPerGpuMax = 4096;
+/** Highest limit on a user's jobs, cores or GPUs. */
+export const userLimitMax = 1_000_000;

@@ -2,7 +2,7 @@
 import { isShared, projectsFolder, storageInUse } from './home.ts';
 import { firstSharedId } from './limits.ts';
 import { statusIn } from './statuses.ts';
-import { noUsers, quotaBytes, settingsIn, type UserSettings } from './users.ts';
+import { hasExpired, noUsers, quotaBytes, settingsIn, type UserSettings } from './users.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export const service = 'namespaces';
@@ -95,6 +95,15 @@ export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[
   });
   // A GID that an administrator has chosen may also be the UID of a machine's own account.
   return [...people, ...projects.map(each => (each.id < firstSharedId ? { ...each, claims: [] } : each))];
+}
+
+/** Leaves out the users who have expired. Kubernetes treats them like removed ones: their pods stop, and their objects and volumes stay. */
+export function currentTenantsIn(view: Pick<ClusterView, 'settings' | 'wallMs'>): readonly Tenant[] {
+  const { users } = settingsIn(view) ?? noUsers;
+  const isCurrent = (id: number) => !users.some(user => user.uid === id && hasExpired(user, view.wallMs));
+  return tenantsIn(view)
+    .filter(({ id }) => isCurrent(id))
+    .map(tenant => ({ ...tenant, members: tenant.members.filter(({ uid }) => isCurrent(uid)) }));
 }
 
 /** The report of the member that keeps the namespaces. */

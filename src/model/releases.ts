@@ -135,6 +135,8 @@ export const slurmPackages: readonly string[] = [
 
 /** Unlike mariadb-server, these start no server of their own. */
 export const accountingPackages: readonly string[] = ['slurmdbd', 'mariadb-server-core', 'mariadb-client'];
+/** What job scripts from other clusters take for granted: `module`, `python` and `srun --x11`. */
+export const jobPackages: readonly string[] = ['lmod', 'python-is-python3', 'xauth'];
 export const mpiPackages: readonly string[] = ['openmpi-bin', 'libopenmpi-dev', 'libpmix-dev', 'gcc', 'g++'];
 
 /** Translates package names of Debian 13. Leaves out those that clusteros-slurm has taken the place of. */

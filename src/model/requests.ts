@@ -52,6 +52,8 @@ const slurm = {
   /** Starts a job on `node`. Answers with the problem; empty if the job has run. */
   'slurm.runTrial': request(z.object({ node: nodeName, partition: text.regex(/^[\w-]*$/) }), text),
   'slurm.knowsNode': request(z.object({ node: nodeName }), z.boolean()),
+  /** Deletes a node that is about to register again. Answers with the problem; null if the node is gone. */
+  'slurm.deleteNode': request(z.object({ node: nodeName }), text.nullable()),
   'slurm.register': request(none, none),
   /** The last jobs that ended on the member. `atS` is the Unix time of the epilog. */
   'slurm.epilogs': request(none, list(z.object({ id: text, atS: count }))),

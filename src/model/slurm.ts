@@ -5,6 +5,7 @@ import { z } from 'zod';
 import {
   accountingMonthsDefault,
   accountingMonthsMax,
+  coresPerGpuMax,
   extraLineLengthMax,
   extraLinesMax,
   failoverSecondsDefault,
@@ -14,6 +15,7 @@ import {
   keepJobsMinutesMax,
   memoryPerCpuMibMax,
   partitionsMax,
+  userLimitMax,
 } from './limits.ts';
 import { remembered } from './remembered.ts';
 import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
@@ -27,6 +29,28 @@ const optionValue = textual.pipe(
 const tagName = z
   .string()
   .regex(/^[\p{L}\p{N}_.:/@-]{1,63}$/u, 'a tag must be 1 to 63 letters, digits or . _ : / @ -');
+const timeLimit = textual.pipe(
+  z
+    .string()
+    .regex(
+      /^(infinite|\d{1,6}|(\d{1,4}-)?\d{1,3}(:\d{1,2}){0,2})$/i,
+      'must be "infinite", a number of minutes, or [DAYS-]HH:MM:SS',
+    )
+    .regex(/[1-9i]/i, 'must be longer than 0: use "infinite" for no limit'),
+);
+
+/** Converts a time limit as in sbatch(1), --time, to whole minutes. `infinite` and `unlimited` give Infinity. */
+export function minutesOf(text: string): number {
+  if (!/^\d/.test(text)) return Number.POSITIVE_INFINITY;
+  const numbers = text.split(/[-:]/).map(Number);
+  // Without days, one or two numbers begin with the minutes, and three begin with the hours.
+  const leading = numbers.length === 3 ? [0] : [0, 0];
+  const [days = 0, hours = 0, minutes = 0, seconds = 0] = text.includes('-')
+    ? numbers
+    : [...leading, ...numbers];
+  return (days * 24 + hours) * 60 + minutes + Math.ceil(seconds / 60);
+}
+
 const ownOptions = /^(nodes|default|maxtime|state|partitionname)$/i;
 /** A partition (slurm.conf(5)): a set of machines, and the limits for jobs on them. */
 const partition = z.strictObject({
@@ -48,17 +72,9 @@ const partition = z.strictObject({
     .record(tagName, textual.pipe(tagName))
     .default({})
     .describe('Selects the machines that have all of these tags. If empty, selects all machines.'),
-  maxTime: textual
-    .pipe(
-      z
-        .string()
-        .regex(
-          /^(infinite|\d{1,6}|(\d{1,4}-)?\d{1,3}(:\d{1,2}){0,2})$/i,
-          'must be "infinite", a number of minutes, or [DAYS-]HH:MM:SS',
-        ),
-    )
-    .default('infinite')
-    .describe('Time limit for jobs: `infinite`, a number of minutes, or `[DAYS-]HH:MM:SS`.'),
+  maxTime: timeLimit
+    .optional()
+    .describe('Longest time limit in this partition. Defaults to `slurm.maxTime`.'),
   options: z
     .record(z.string().regex(/^[A-Za-z]{1,40}$/, 'a slurm.conf key must contain only letters'), optionValue)
     .refine(options => !Object.keys(options).some(key => ownOptions.test(key)), {
@@ -96,6 +112,31 @@ export const slurmShape = z.strictObject({
     .refine(all => all.filter(each => each.default).length === 1, 'exactly one partition must be the default')
     .prefault([{ name: 'main', default: true }])
     .describe('Groups of machines, each with its own job limits. A new cluster has one partition, `main`.'),
+  defaultTime: timeLimit
+    .default('7-00:00:00')
+    .describe(
+      'Time limit of a batch job without `--time`: `infinite`, a number of minutes, or `[DAYS-]HH:MM:SS`.',
+    ),
+  interactiveTime: timeLimit
+    .default('12:00:00')
+    .describe('Time limit of an `srun` or `salloc` without `--time`.'),
+  maxTime: timeLimit.default('30-00:00:00').describe('Longest time limit that a job can ask for.'),
+  coresPerGpu: z
+    .int()
+    .min(0)
+    .max(coresPerGpuMax)
+    .default(0)
+    .describe(
+      'Cores that a job gets with each GPU, and that jobs without a GPU leave free. With 0, the cards get up to three quarters of each machine.',
+    ),
+  maxGpusPerUser: z
+    .int()
+    .min(0)
+    .max(userLimitMax)
+    .optional()
+    .describe(
+      'Most GPUs that the running jobs of one user have together, unless `user set --max-gpus` gives her another limit. Needs accounting.',
+    ),
   memoryPerCpuMib: z
     .int()
     .min(0)
@@ -182,6 +223,11 @@ export function changesBetween(before: SlurmSettings, after: SlurmSettings): rea
 /** Maps each setting name to a description of its value. */
 function textsOf({
   partitions,
+  defaultTime,
+  interactiveTime,
+  maxTime,
+  coresPerGpu,
+  maxGpusPerUser,
   memoryPerCpuMib,
   failoverSeconds,
   keepJobsMinutes,
@@ -190,6 +236,11 @@ function textsOf({
 }: SlurmSettings): Map<string, string> {
   return new Map([
     ...partitions.map(each => [`partition ${each.name}`, `: ${partitionText(each)}`] as const),
+    ['default time limit', `: ${defaultTime}`],
+    ['default time limit of interactive jobs', `: ${interactiveTime}`],
+    ['longest time limit', `: ${maxTime}`],
+    ['cores per GPU', `: ${coresPerGpu || 'automatic'}`],
+    ['GPUs per user', `: ${maxGpusPerUser ?? 'no limit'}`],
     ['default memory per CPU', memoryPerCpuMib === 0 ? ': automatic' : `: ${memoryPerCpuMib} MiB`],
     ['failover', `: after ${countText(failoverSeconds, 'second')}`],
     ['jobs of an unreachable machine', `: kept for ${countText(keepJobsMinutes, 'minute')}`],
@@ -209,7 +260,7 @@ function partitionText({ tags, maxTime, options, default: isDefault }: Partition
   const [wanted, further] = [tags, options].map(each => Object.entries(each).map(pair => pair.join('=')));
   return [
     wanted?.length ? `machines with ${wanted.join(' and ')}` : 'all machines',
-    `time limit ${maxTime}`,
+    ...(maxTime === undefined ? [] : [`time limit ${maxTime}`]),
     ...(isDefault ? ['the default'] : []),
     ...(further ?? []),
   ].join(', ');

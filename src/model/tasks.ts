@@ -38,7 +38,7 @@ export type Repository = z.infer<typeof repository>;
 /** `id` is the UID of a home or of a service's folder, and the GID of a project. A private home's owner has no group of her own. */
 const wantedFolder = z.object({
   path: text,
-  kind: z.enum(['home', 'private-home', 'project', 'service']),
+  kind: z.enum(['home', 'private-home', 'project', 'service', 'modules']),
   id: count,
 });
 export type WantedFolder = z.infer<typeof wantedFolder>;

@@ -25,3 +25,7 @@ export function isRecent(clocks: WallClock, timestampMs: number, limitMs: number
 export function isNear(oneMs: number, otherMs: number, limitMs: number): boolean {
   return Math.abs(oneMs - otherMs) < limitMs;
 }
+
+/** The timestamp at which a day such as `2027-09-30` begins in UTC. @throws RangeError for any other text */
+export const startOfDayMs = (date: string): number =>
+  Temporal.PlainDate.from(date).toZonedDateTime('UTC').epochMilliseconds;

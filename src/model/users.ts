@@ -8,12 +8,14 @@ import {
   isSystemId,
   sshKeyLengthMax,
   sshKeysMax,
+  userLimitMax,
   userNumberMax,
   usersMax,
 } from './limits.ts';
 import { remembered } from './remembered.ts';
 import type { Refused } from './schema.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
+import { startOfDayMs } from './time.ts';
 import type { ClusterView } from './view.ts';
 
 /** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
@@ -35,7 +37,7 @@ const sshKey = z
     /^(ssh-|ecdsa-|sk-)[\w@.-]+ [A-Za-z0-9+/]+={0,2}( [^\p{Cc}]*)?$/u,
     'must be a public SSH key, such as "ssh-ed25519 AAAA... ada@laptop"',
   );
-const limit = z.int().min(0).max(1_000_000);
+const limit = z.int().min(0).max(userLimitMax);
 const quota = z
   .string()
   .regex(/^[1-9]\d{0,5}[MG]$|^[1-9]\d{0,2}T$/, 'must be a size such as 500M, 100G or 2T')
@@ -86,7 +88,14 @@ const user = z
       .describe('Weight in fair share. A user with 2 is entitled to twice as much as the others.'),
     maxJobs: limit.optional().describe('Most jobs that run at once.'),
     maxCores: limit.optional().describe('Most cores that all running jobs have together.'),
-    maxGpus: limit.optional().describe('Most GPUs that all running jobs have together.'),
+    maxGpus: limit
+      .optional()
+      .describe('Most GPUs that all running jobs have together. Defaults to `slurm.maxGpusPerUser`.'),
+    expires: z.iso
+      .date('must be a date such as 2027-09-30')
+      .refine(date => date >= '2000', 'must be a date such as 2027-09-30')
+      .optional()
+      .describe('From this day on (UTC), the user cannot log in or submit jobs. Her files stay.'),
   })
   .transform(each => ({ ...each, home: each.home ?? `${homesFolder}/${each.name}` }));
 const group = z.strictObject({
@@ -145,6 +154,10 @@ export const noUsers: UserSettings = {
   issued: {},
   rangeOwners: [],
 };
+
+/** Whether the user's account has expired. As in shadow(5), it does so at the start of its day, in UTC. */
+export const hasExpired = ({ expires }: Pick<User, 'expires'>, wallMs: number): boolean =>
+  expires !== undefined && wallMs >= startOfDayMs(expires);
 
 /** Returns the users with all their groups, including those of their projects. */
 export const withProjectGroups = ({ users, projects }: UserSettings): readonly User[] =>

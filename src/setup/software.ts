@@ -7,7 +7,7 @@ import { accepts } from '../integrations/slurm/plan/versions.ts';
 import { mungeFault } from '../integrations/slurm/vulnerabilities.ts';
 import { storagePackages } from '../model/home.ts';
 import { sentenceOf, wordsOf } from '../model/problems/catalogue.ts';
-import { accountingPackages, localNames, mpiPackages } from '../model/releases.ts';
+import { accountingPackages, jobPackages, localNames, mpiPackages } from '../model/releases.ts';
 import { messageOf } from '../model/service-error.ts';
 import { shipped } from '../model/shipped.ts';
 import type { Finding } from './checks.ts';
@@ -191,6 +191,7 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
   const hasMpi =
     wish.hasMpi &&
     (await add(missing(mpiPackages), isNew ? without('MPI') : 'the agent will try to install MPI'));
+  if (installer === 'script') await add(missing(jobPackages), 'job scripts may miss "module" or "python"');
   if (installer === 'script' && !(await host.which('apptainer')))
     await add(['clusteros-apptainer'], 'this machine cannot run containers');
   if ((await host.which('dockerd')) && (await host.which('nvidia-container-runtime')))

@@ -61,6 +61,7 @@ function create(top: string, { path, kind, id }: WantedFolder): void {
   try {
     mkdirSync(staged, { mode: 0o700 });
     if (kind === 'project') prepareProject(staged, id);
+    else if (kind === 'modules') chmodSync(staged, 0o755);
     else prepareHome(staged, id, kind);
     renameSync(staged, target);
   } catch (error) {

@@ -1,5 +1,6 @@
 // Ordinary users run into the limits of their jobs and logins, on a machine with its own kernel, two cores, two GPUs and swap space.
 import assert from 'node:assert/strict';
+import { withoutTimeNote } from '../harness/cluster/cluster.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { newMachines, startCluster } from '../harness/cluster/start.ts';
 import { cards } from '../harness/gpu/recorded.ts';
@@ -20,7 +21,7 @@ const root = async (script: string) => (await asRoot(host, script)).trim();
 async function ssh(target: string, script: string): Promise<string> {
   const argv = ['ssh', '-q', '-oStrictHostKeyChecking=no', target, `exec 2>&1; ${script}`];
   const { stdout, exitCode } = await host.run(argv, { timeoutMs: 300_000 });
-  return `${stdout}exit ${exitCode}`;
+  return `${withoutTimeNote(stdout)}exit ${exitCode}`;
 }
 const login = (user: string, script: string) => ssh(`${user}@localhost`, script);
 
@@ -86,18 +87,22 @@ step('a job sees only its core and its GPU', async () => {
   assert.match(await login('eve', `srun ${openGpus}`), noGpu);
 });
 
-step("a session from a member has the GPU of its user's job, and ends with that job", async () => {
+step('a session that a job opens has its GPU, and ends with that job', async () => {
   const job = /job allocation (\d+)/.exec(await login('eve', 'salloc --no-shell --gpus=1 --mem=100M'))?.[1];
   await untilOutput(
     host,
     `cat /sys/fs/cgroup/system.slice/*/job_${job}/step_extern/user/*/cgroup.procs`,
     /^\d/,
   );
-  const hop = (script: string) => login('eve', `ssh -o BatchMode=yes node-a '${script}'`);
-  const seen = await hop(`${takeAllCores}; ${openGpus}; setsid --fork tail -f /dev/null &>/dev/null`);
+  const hop = (script: string, from = '') => login('eve', `${from} ssh -o BatchMode=yes node-a '${script}'`);
+  const seen = await hop(
+    `${takeAllCores}; ${openGpus}; setsid --fork tail -f /dev/null &>/dev/null`,
+    `srun --jobid=${job}`,
+  );
   assert.match(seen, /list:\s1\n/);
   assert.match(seen, secondGpu);
   assert.match(await login('eve', openGpus), noGpu, 'a login from elsewhere stays a login');
+  assert.match(await hop(openGpus), noGpu, 'so does one from another login');
   await untilRunning('tail', /^1\n/);
   await root(`scancel ${job}`);
   await untilRunning('tail', /^0\n/);

@@ -113,6 +113,8 @@ export const runBy = {
   'faults/health/crowding.test.ts': ['Change the scratch space'],
   'e2e/3-kubernetes.test.ts': ['clusterctl k3s enable'],
   'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl member share set --tag use=course --gpu-shards 4'],
+  'faults/people/guide-scripts.test.ts': ['Offer modules'],
+  'faults/gpu/fair-part.test.ts': ['Let an account expire', 'Reserve a machine'],
   'faults/people/sharing.test.ts': [
     'Share the cluster fairly',
     'sacctmgr modify qos normal set MaxSubmitJobsPerUser=NUMBER',

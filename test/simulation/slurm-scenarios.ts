@@ -37,6 +37,7 @@ function withSlurm(
             counterparts: { ask: async () => undefined },
             wallMs: () => world.timeline.nowMs,
             record: async () => true,
+            view: () => Promise.reject(new Error('no request is simulated')),
           }),
         ];
       },

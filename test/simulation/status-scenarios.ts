@@ -56,6 +56,7 @@ class Lab {
         counterparts: { ask: async () => undefined },
         wallMs: () => this.world.timeline.nowMs,
         record: async () => true,
+        view: () => Promise.reject(new Error('no request is simulated')),
       });
       return [on(host, slurm)];
     });

@@ -1,15 +1,17 @@
 // Handles the requests that list and explain jobs.
 import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
+import { partitionsOf, timeLimitsOf } from '../../integrations/slurm/config/partitions.ts';
 import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';
 import { service } from '../../integrations/slurm/names.ts';
-import type { Explanation } from '../../integrations/slurm/reports/explain.ts';
+import type { Circumstances, Explanation } from '../../integrations/slurm/reports/explain.ts';
 import { explain, stranded } from '../../integrations/slurm/reports/explain.ts';
 import { isShared } from '../../model/folders.ts';
 import { storageInUse } from '../../model/home.ts';
 import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId } from '../../model/jobs.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
-import { settingsOf } from '../../model/slurm.ts';
-import type { ViewNode } from '../../model/view.ts';
+import { minutesOf, settingsOf } from '../../model/slurm.ts';
+import { hasExpired, settingsIn as userSettingsIn } from '../../model/users.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
 import { askFirst, askMember } from '../request/ask.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
@@ -89,6 +91,18 @@ async function explainStranded(
   return undefined;
 }
 
+function circumstancesOf(view: ClusterView, job: JobFacts, hasEstimate: boolean): Circumstances {
+  const settings = settingsOf(view.settings.slurm);
+  const partition = partitionsOf(settings, true).find(({ name }) => name === job.partition);
+  const owner = userSettingsIn(view)?.users.find(({ uid }) => uid === job.uid);
+  return {
+    hasEstimate,
+    maxTimeMs: 60_000 * minutesOf(timeLimitsOf(settings, partition).maxTime),
+    wallMs: view.wallMs,
+    hasOwnerExpired: owner !== undefined && hasExpired(owner, view.wallMs),
+  };
+}
+
 export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
   const { caller, host, agent } = admin;
   if (!jobId.safeParse(id).success)
@@ -124,9 +138,11 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
     ),
     gpuUseOf(admin, job),
   ]);
+  const { shortage: _shortage, ...facts } = job;
   return {
-    ...job,
-    ...((await explainStranded(admin, job, keepJobsMinutes)) ?? explain(job, hasEstimate)),
+    ...facts,
+    ...((await explainStranded(admin, job, keepJobsMinutes)) ??
+      explain(job, circumstancesOf(view, job, hasEstimate))),
     ...gpuUse,
     elapsedMs,
     startedAtMs: isWaiting ? 0 : job.startedAtMs,

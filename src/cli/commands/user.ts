@@ -31,6 +31,15 @@ const limits = {
 type Limit = keyof typeof limits;
 const limitNames = Object.keys(limits) as Limit[];
 
+const expiresOption = [
+  '--expires <DATE>',
+  'from this day on, such as 2027-09-30, the user cannot log in or submit jobs. Her files stay; "none" resets it',
+] as const;
+
+/** The agent checks the date. */
+const expiresField = (text: string | undefined) =>
+  text === undefined ? {} : { expires: text === 'none' ? undefined : text };
+
 type User = ClusterConfig['users'][number];
 
 const userNoun: Noun<User> = {
@@ -45,6 +54,7 @@ const userNoun: Noun<User> = {
         [
           ...limitNames.flatMap(key => (key in user ? `${limits[key][0].slice(2)}=${user[key]}` : [])),
           ...(user.quota ? [`quota=${user.quota}`] : []),
+          ...(user.expires ? [`expires=${user.expires}`] : []),
         ].join(),
     },
   ],
@@ -87,20 +97,11 @@ export function addUser(program: Verb): void {
       'if an existing account gets another UID: further places whose files are hers',
     )
     .option(...quotaOption)
+    .option(...expiresOption)
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(add);
-  const change = user
-    .verb('set', "Change a user's groups, share and limits.", detailFormats, homeTimeoutMsDefault)
-    .argument('<USER>', 'name of the user')
-    .option('--sudo', 'let the user become root on every member, without a password')
-    .option('--no-sudo', 'take that right away')
-    .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
-    .option('--remove-group <GROUP...>', 'groups to remove the user from')
-    .option(...quotaOption);
-  for (const [flag, about] of Object.values(limits))
-    change.option(`${flag} <N>`, `${about}; "none" resets it`);
-  change.option('--dry-run', 'show what would change, without changing anything', false).run(set);
+  addSet(user);
   user
     .verb('key', "Replace a user's SSH keys on all members.", detailFormats, moveTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
@@ -130,6 +131,26 @@ export function addUser(program: Verb): void {
   addAccess(user);
 }
 
+function addSet(user: Verb): void {
+  const change = user
+    .verb(
+      'set',
+      "Change a user's groups, share, limits and expiry date.",
+      detailFormats,
+      homeTimeoutMsDefault,
+    )
+    .argument('<USER>', 'name of the user')
+    .option('--sudo', 'let the user become root on every member, without a password')
+    .option('--no-sudo', 'take that right away')
+    .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
+    .option('--remove-group <GROUP...>', 'groups to remove the user from')
+    .option(...quotaOption)
+    .option(...expiresOption);
+  for (const [flag, about] of Object.values(limits))
+    change.option(`${flag} <N>`, `${about}; "none" resets it`);
+  change.option('--dry-run', 'show what would change, without changing anything', false).run(set);
+}
+
 interface AddFlags {
   readonly sshKey?: readonly string[];
   readonly group?: readonly string[];
@@ -137,6 +158,7 @@ interface AddFlags {
   readonly also?: readonly string[];
   readonly home?: string;
   readonly quota?: string;
+  readonly expires?: string;
   readonly dryRun: boolean;
   readonly yes: boolean;
 }
@@ -146,6 +168,7 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
   if (uid !== undefined && (!/^\d{1,10}$/.test(uid) || Number(uid) >= 2 ** 32))
     throw usageError(`invalid value "${uid}" for --uid`, 'use a number, such as 2001');
   const { quota } = quotaField(flags.quota);
+  const { expires } = expiresField(flags.expires);
   const user = {
     name,
     groups,
@@ -154,6 +177,7 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
     ...(uid && { uid: Number(uid) }),
     ...(home && { home }),
     ...(quota !== undefined && { quota }),
+    ...(expires !== undefined && { expires }),
   };
   const onPlan = async ({ places }: FilePlan__Output) => {
     user.renumberIn.push(...(await placesToReown(session.shell, places, name)).map(placeName));
@@ -173,6 +197,7 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
 
 interface SetFlags extends Partial<Record<Limit, string>> {
   readonly sudo?: boolean;
+  readonly expires?: string;
   readonly quota?: string;
   readonly group?: readonly string[];
   readonly removeGroup?: readonly string[];
@@ -187,12 +212,13 @@ function set(session: Session, flags: SetFlags, name: string): Promise<number> {
     const text = flags[key];
     return text === undefined ? [] : [[key, text === 'none' ? undefined : countFrom(limits[key][0], text)]];
   });
-  if (added.length + removed.length + given.length === 0 && flags.quota === undefined)
+  if (added.length + removed.length + given.length === 0 && (flags.quota ?? flags.expires) === undefined)
     throw usageError('no change was given', 'run "clusterctl user set --help"');
   const edit = ({ groups = [], ...user }: User) => ({
     ...user,
     ...Object.fromEntries(given),
     ...quotaField(flags.quota),
+    ...expiresField(flags.expires),
     groups: [...new Set([...groups, ...added])].filter(each => !removed.includes(each)),
   });
   return changeUser(session, name, edit, dryRun);

@@ -40,8 +40,8 @@ export function addWorkspace(program: Verb): void {
     )
     .argument('[WORKSPACE]', 'a name of your choice', usualName)
     .option('--gpus <N>', 'number of GPUs, or TYPE:N')
-    .option('--cores <N>', 'number of cores', '1')
-    .option('--memory <SIZE>', 'memory', '2G')
+    .option('--cores <N>', 'number of cores (default: 1, or those that come with the GPUs)')
+    .option('--memory <SIZE>', 'memory (default: 2G, or what comes with the GPUs)')
     .option('--time <DURATION>', 'the workspace ends after this time', '4h')
     .option('--image <IMAGE>', 'run all sessions in this container image, such as python:3.13')
     .option('--partition <PARTITION>', 'SLURM partition')
@@ -106,8 +106,8 @@ const isOpen = ({ state, comment }: Workspace) => state === 'running' && /^\d+$/
 
 interface StartFlags {
   readonly gpus?: string;
-  readonly cores: string;
-  readonly memory: string;
+  readonly cores?: string;
+  readonly memory?: string;
   readonly time: string;
   readonly image?: string;
   readonly partition?: string;
@@ -120,16 +120,14 @@ async function pinned({ shell }: Session, image: string): Promise<string> {
 }
 
 /** Returns the ID of the job. All of a user's workspaces have the same host key, so SSH never warns that it has changed. */
-async function submit(
-  session: Session,
-  { gpus = '0', cores, memory, time, image = '', partition, node }: StartFlags,
-  name: string,
-): Promise<string> {
+async function submit(session: Session, flags: StartFlags, name: string): Promise<string> {
+  const { gpus = '0', cores, time, image = '', partition, node } = flags;
+  const memory = flags.memory ?? (gpus === '0' ? '2G' : undefined);
   const { homedir } = userInfo();
   const options = [
     `--job-name=${prefix}${name}`,
-    `--cpus-per-task=${countFrom('--cores', cores)}`,
-    `--mem=${mibFrom('--memory', memory)}M`,
+    ...(cores === undefined ? [] : [`--cpus-per-task=${countFrom('--cores', cores)}`]),
+    ...(memory === undefined ? [] : [`--mem=${mibFrom('--memory', memory)}M`]),
     `--time=${Math.ceil(durationFrom('--time', time) / 60_000)}`,
     `--chdir=${homedir}`,
     ...(gpus === '0' ? [] : [`--gres=gpu:${gpus}`]),

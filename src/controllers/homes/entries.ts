@@ -5,6 +5,7 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
 import { Task } from '../../host/tasks.ts';
+import { modulesFolder } from '../../model/folders.ts';
 import {
   homesFolder,
   isShared,
@@ -47,6 +48,7 @@ export function wantedFolders(view: ClusterView): readonly WantedFolder[] {
       id: gid,
     })),
     ...services.map(path => ({ path, kind: 'service' as const, id: nobodyId })),
+    ...(storageInUse(view) === 'none' ? [] : [{ path: modulesFolder, kind: 'modules' as const, id: 0 }]),
   ];
 }
 

@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { entriesAt } from '../../host/owners.ts';
+import { modulesFolder } from '../../model/folders.ts';
 import {
   formerFolder,
   homesFolder,
@@ -27,10 +28,10 @@ export const folderInUse = (what: string, verb: 'move' | 'mount') =>
     isPermanent: true,
   });
 
-/** Returns the homes and projects in the local /cluster. @throws ServiceError if it has anything else */
+/** Returns the homes, projects and modules in the local /cluster. @throws ServiceError if it has anything else */
 export async function localFolders(host: Host, view: ClusterView): Promise<readonly string[]> {
   const listed = async (folder: string) => (await host.listFolder(folder)).map(name => `${folder}/${name}`);
-  const ours = [...parents, stagingFolder, volumesFolder];
+  const ours = [...parents, stagingFolder, volumesFolder, modulesFolder];
   const others = (await listed(sharedFolder)).filter(path => !ours.includes(path));
   const folders = (await Promise.all(parents.map(listed))).flat();
   const { issued = {} } = userSettingsIn(view) ?? {};
@@ -40,12 +41,13 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
     if (entry?.isCovered) return Object.values(issued).includes(basename(path));
     return entry && issued[path.startsWith(homesFolder) ? entry.uid : entry.gid] === basename(path);
   };
+  const modules = await listed(modulesFolder);
   // A move that turns back has itself brought whatever the shared storage had.
   if (settingsIn(view)?.move?.isReturn && (await listed(sharedFolder)).includes(stagingFolder))
-    return [...others, ...folders];
+    return [...others, ...folders, ...modules];
   const [foreign] = [...others, ...folders.filter(path => !isIssued(path))];
   if (foreign !== undefined) throw folderInUse(`${foreign} is not from this cluster`, 'move');
-  return folders;
+  return [...folders, ...modules];
 }
 
 /** Describes a process that works in /cluster; undefined if there is none. Reads only /proc, so a dead server cannot block it. */

@@ -19,8 +19,8 @@ const defaultShare = 0.8;
 const inodeShare = 0.1;
 const usageTimeoutS = 60;
 
-/** The health check must be able to write, whatever the pods have done. */
-const hasQuota = ({ path }: WantedFolder) => path !== probeFolder;
+/** The health check must be able to write, whatever the pods have done. Only root can write modules. */
+const hasQuota = ({ path, kind }: WantedFolder) => path !== probeFolder && kind !== 'modules';
 
 type Limits = Omit<InputOf<'set-quotas'>, 'volume' | 'top'>;
 

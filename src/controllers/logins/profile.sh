@@ -4,4 +4,9 @@ if [ -z "$TMPDIR$SLURM_JOB_ID" ] && [ -n "$USER" ] && [ "$USER" != root ] && [ -
   mkdir -p "$clusteros_scratch/$USER/${clusteros_tmp:?}" 2>/dev/null; then
   export TMPDIR="$clusteros_scratch/$USER/$clusteros_tmp"
 fi
-unset clusteros_scratch clusteros_ready clusteros_tmp
+# Lmod's own profile comes later, and adds its folders. Nothing here looks at the shared folders, which may hang.
+case :${MODULEPATH:-}: in
+  *:"${clusteros_modules:?}":*) ;;
+  *) export MODULEPATH="${MODULEPATH:+$MODULEPATH:}$clusteros_modules" ;;
+esac
+unset clusteros_scratch clusteros_ready clusteros_tmp clusteros_modules

@@ -23,6 +23,8 @@ export interface Subvolume {
   readonly usedBytes: number;
   /** 0 if it has none. */
   readonly limitBytes: number;
+  /** Set if btrfs has counted below zero. It then refuses every write, and `usedBytes` is 0. */
+  readonly isMiscounted?: true;
 }
 
 export type Volume = Pick<Space, 'bytes' | 'roomBytes'>;
@@ -80,11 +82,25 @@ export async function subvolumesOn(host: Host, loop: string): Promise<readonly S
     // Users' folders are usually older than what they have created in them.
     for (const id of ids.sort((a, b) => a - b).slice(0, 1024)) {
       const read = async (name: string) => Number(await textOrEmpty(host, `${folder}/0_${id}/${name}`));
-      all.push({ id, usedBytes: await read('referenced'), limitBytes: await read('max_referenced') });
+      const usedBytes = await read('referenced');
+      const limitBytes = await read('max_referenced');
+      // The kernel prints a negative number as an unsigned one.
+      const isNegative = usedBytes >= 2 ** 63;
+      all.push(
+        isNegative ? { id, usedBytes: 0, limitBytes, isMiscounted: true } : { id, usedBytes, limitBytes },
+      );
     }
     return all;
   }
   return [];
+}
+
+/** Starts a count in the background, unless one is running. @throws ServiceError */
+async function countAgain(host: Host): Promise<void> {
+  const { stdout } = await host.run('btrfs', ['quota', 'rescan', '--status', scratchFolder], {
+    timeoutMs: commandTimeoutMs,
+  });
+  if (!stdout.includes('running')) await runUnconfined(host, ['btrfs', 'quota', 'rescan', scratchFolder]);
 }
 
 /** Sets the limits. Resolves with who has taken the space if somebody has run out of it; otherwise with nothing. @throws ServiceError */
@@ -95,6 +111,7 @@ export async function keepLimitsOn(host: Host, loop: string, volume: Volume): Pr
     await runUnconfined(host, ['losetup', '--direct-io=on', `/dev/${loop}`]).catch(() => {});
   }
   const all = await subvolumesOn(host, loop);
+  if (all.some(each => each.isMiscounted)) await countAgain(host);
   const names = new Map<number, string>();
   for (const name of await host.listFolder(scratchFolder)) {
     const args = ['inspect-internal', 'rootid', `${scratchFolder}/${name}`];

@@ -10,6 +10,7 @@ import { mountedVolume, type Scratch, scratchOf } from '../../host/scratch.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { Task } from '../../host/tasks.ts';
+import { modulesFolder } from '../../model/folders.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
 import { loginTmpName, scratchFolder, scratchReadyFile } from '../../model/scratch.ts';
 import type { InputOf } from '../../model/tasks.ts';
@@ -28,7 +29,12 @@ const cleanTimeoutS = 3 * 3600;
 
 const profile = withVariables(
   readScript(new URL('./profile.sh', import.meta.url)),
-  { clusteros_scratch: scratchFolder, clusteros_ready: scratchReadyFile, clusteros_tmp: loginTmpName },
+  {
+    clusteros_scratch: scratchFolder,
+    clusteros_ready: scratchReadyFile,
+    clusteros_tmp: loginTmpName,
+    clusteros_modules: modulesFolder,
+  },
   confMark,
 );
 
@@ -72,7 +78,7 @@ export class ScratchFolders {
     const space = size && { bytes: size.bytes, roomBytes: (await host.roomIn(scratchFolder)) ?? 0 };
     const limits = space && [
       isNearlyFull(space),
-      ...all.map(each => [limitFor(each, all, space), isAtLimit(each)]),
+      ...all.map(each => [limitFor(each, all, space), isAtLimit(each), each.isMiscounted]),
     ];
     return `${volume} ${await textOf(host, scratchReadyFile)} ${limits}`;
   }

@@ -8,7 +8,7 @@ import { authorityOf, loginCredentials } from '../../integrations/k3s/tenants/cr
 import { Namespaces } from '../../integrations/k3s/tenants/namespaces.ts';
 import { coordinatorOf, readyServers } from '../../integrations/k3s/view.ts';
 import { reportListMax } from '../../model/limits.ts';
-import { apiIp, service, tenantsIn } from '../../model/namespaces.ts';
+import { apiIp, currentTenantsIn, service } from '../../model/namespaces.ts';
 import { oneLine } from '../../model/one-line.ts';
 import { sentenceOf } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
@@ -89,7 +89,7 @@ class Keeper implements RoleGroup {
       if (view.roleLease.leftMs() === 0) throw new Waiting('lease', 'waiting for a leader');
       const problems = await this.#namespaces.keep(view, await authorityOf(host));
       const credentials = await loginCredentials(host, this.#objects);
-      const lacking = tenantsIn(view).find(
+      const lacking = currentTenantsIn(view).find(
         ({ kind, namespace }) => kind === 'user' && !credentials.some(each => each.namespace === namespace),
       );
       if (lacking && problems.length === 0)

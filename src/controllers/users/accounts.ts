@@ -7,10 +7,14 @@ import type { Host } from '../../host/host.ts';
 import type { Problem } from '../../model/problems/catalogue.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
+import { startOfDayMs } from '../../model/time.ts';
 import type { User, UserSettings } from '../../model/users.ts';
 import { runAccountTool as run } from './account-tool.ts';
 import { releaseAdopted, updateAdopted } from './adoption.ts';
 import { processEndMs } from './limits.ts';
+
+const dayMs = 86_400_000;
+const shadowExpiryField = 7;
 
 /** Names of the groups that have the same ID on all machines, such as `video` (Debian policy, 9.2.2). */
 export async function systemGroups(host: Host): Promise<readonly string[]> {
@@ -109,7 +113,11 @@ export async function matchAccounts(
       });
     else if (its !== uid && !user.renumber)
       problems.push(newProblem('user-clash', { name, own: its, wanted: uid }));
-    if (Object.hasOwn(record.users, name)) await attempt(`update user ${name}`, () => updateUser(host, user));
+    if (Object.hasOwn(record.users, name))
+      await attempt(`update user ${name}`, async () => {
+        await updateUser(host, user);
+        await matchExpiry(host, user);
+      });
     else if (its === uid) {
       const adoption = Object.hasOwn(record.adopted, name)
         ? (record.adopted[name] as Adoption)
@@ -149,6 +157,14 @@ async function updateUser(host: Host, { name, home, shell, groups }: User): Prom
     its.every(([each]) => groups.includes(each));
   if (isSame) return;
   await run(host, 'usermod', ['--home', home, '--shell', shell, '--groups', groups.join(','), name]);
+}
+
+/** sshd, cron and sudo refuse an account from the day in its entry of shadow(5) on. */
+async function matchExpiry(host: Host, { name, expires }: User): Promise<void> {
+  const entry = (await localEntries(host, 'shadow')).find(([its]) => its === name);
+  const wanted = expires === undefined ? '' : String(startOfDayMs(expires) / dayMs);
+  const present = entry?.[shadowExpiryField] ?? '';
+  if (entry && present !== wanted) await run(host, 'usermod', ['--expiredate', expires ?? '', name]);
 }
 
 async function deleteUser(host: Host, name: string, uid: number): Promise<void> {

@@ -3,6 +3,7 @@
 import { blockIn, keepBlock } from '../../host/blocks.ts';
 import { confMark, keepFiles, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { aliasesOf } from '../../host/host-names.ts';
 import { reloadSshd } from '../../host/sshd.ts';
 import { hostKey, statusIn } from '../../model/statuses.ts';
 import type { User } from '../../model/users.ts';
@@ -20,10 +21,15 @@ const knownHosts = '/etc/ssh/ssh_known_hosts';
 export async function sshMembers(host: Host, nodes: readonly ViewNode[]) {
   const lines = await blockIn(host, knownHosts);
   return nodes
-    .flatMap(({ name, ip, reports }) => {
-      const known = lines.find(line => line.startsWith(`${name},${ip} `))?.replace(/^\S+ /, '');
+    .flatMap(node => {
+      const { name, ip, reports } = node;
+      const known = lines
+        .find(line => line.startsWith(`${name},${ip} `) || line.startsWith(`${name},${ip},`))
+        ?.replace(/^\S+ /, '');
       const key = reports.map(each => statusIn(each, 'users').hostKey).find(Boolean) ?? known;
-      return key && /^\w[\w.-]* [\da-f.:]+$/i.test(`${name} ${ip}`) ? [{ name, ip, key }] : [];
+      return key && /^\w[\w.-]* [\da-f.:]+$/i.test(`${name} ${ip}`)
+        ? [{ name, ip, key, aliases: aliasesOf(node, nodes) }]
+        : [];
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -34,7 +40,7 @@ export async function keepMemberSsh(
   members: Awaited<ReturnType<typeof sshMembers>>,
   users: readonly User[],
 ): Promise<void> {
-  const names = members.map(({ name }) => name);
+  const names = members.flatMap(({ name, aliases }) => [name, ...aliases]);
   const ips = members.map(({ ip }) => ip);
   const people = users.map(({ name }) => name).join();
   const ifUsed = (text: string) =>
@@ -42,7 +48,7 @@ export async function keepMemberSsh(
   await keepBlock(
     host,
     knownHosts,
-    members.map(({ name, ip, key }) => `${name},${ip} ${key}`),
+    members.map(({ name, ip, key, aliases }) => `${[name, ip, ...aliases]} ${key}`),
   );
   await keepBlock(host, '/etc/ssh/shosts.equiv', users.length > 0 ? names : []);
   // The setuid program ssh-keysign reads this file itself, so it signs for nobody else.

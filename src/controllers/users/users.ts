@@ -1,6 +1,6 @@
 // The users controller: gives every member the same accounts, groups, SSH keys and home folders.
 
-import { recordFileIn } from '../../host/account-record.ts';
+import { readRecord, recordFileIn } from '../../host/account-record.ts';
 import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import { isMounted } from '../../host/home-mount.ts';
@@ -21,6 +21,7 @@ import { countText } from '../../model/text.ts';
 import type { UserSettings } from '../../model/users.ts';
 import {
   changesBetween,
+  hasExpired,
   noUsers,
   reusedId,
   settingsFrom,
@@ -109,7 +110,11 @@ const settingsValidator = (counterparts: Context['counterparts']): SettingsValid
         refused: messageOf(error),
       })));
     if (refusal) return refusal;
-    const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
+    const changes = [
+      ...changesBetween(before, after),
+      ...warningsAbout(before, after),
+      ...expiredBy(before, after, view.wallMs),
+    ];
     const { disruptions, plan } = await planRenumberings(view, counterparts, {
       users: context?.isRestored
         ? []
@@ -126,6 +131,13 @@ const settingsValidator = (counterparts: Context['counterparts']): SettingsValid
     };
   },
 });
+
+/** A date in the past may be a mistake. */
+const expiredBy = (before: UserSettings, after: UserSettings, wallMs: number): readonly string[] =>
+  after.users
+    .filter(user => hasExpired(user, wallMs))
+    .filter(({ name, expires }) => !before.users.some(each => each.name === name && each.expires === expires))
+    .map(({ name, expires }) => `${expires} has come, so ${name} cannot log in or submit jobs from now on`);
 
 async function removalsIn(host: Host, before: UserSettings, after: UserSettings): Promise<readonly string[]> {
   const removes = before.users.some(({ name }) => !after.users.some(each => each.name === name));
@@ -226,12 +238,17 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
     ...(await overlapsOn(host, wanted)).map(cause => newProblem('ids-overlap', { cause })),
   ];
   await markVerified(host, users);
-  await matchSudo(host, users);
+  const isCurrent = (user: User) => !hasExpired(user, view.wallMs);
+  await matchSudo(host, users.filter(isCurrent));
   const homes = await matchHomes(host, users, entries !== undefined);
   // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
   const known = await withSshKeys(host, users);
-  const mayLogIn = (user: User) =>
+  const hasOwnHome = (user: User) =>
     !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
+  // An account of the machine's own is never locked, so it loses the cluster's keys instead. For the others, sshd says that they have expired.
+  const { adopted } = await readRecord(host, listFile);
+  const mayLogIn = (user: User) =>
+    hasOwnHome(user) && (isCurrent(user) || !Object.hasOwn(adopted, user.name));
   await matchSshKeys(host, users.filter(mayLogIn));
   if (machine.hasMemberSsh)
     await keepMemberSsh(host, await sshMembers(host, view.nodes), users.filter(mayLogIn));

@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import type { Host } from '../../host/host.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { kubeconfigOf } from '../../model/kubeconfig.ts';
-import { tenantsIn } from '../../model/namespaces.ts';
+import { currentTenantsIn } from '../../model/namespaces.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
 import type { AnswerTo } from '../../model/requests.ts';
 import { unexpected } from '../../model/service-error.ts';
@@ -28,7 +28,7 @@ export const operatorRequests = (markFile: string, objects: Objects, currentView
       if (!Number.isInteger(lifeMs) || lifeMs < credentialLifeMinMs || lifeMs > credentialLifeMaxMs)
         throw new Error('invalid credential lifetime: must be between 10 minutes and 365 days');
       const view = currentView();
-      const user = tenantsIn(view).find(({ kind, id }) => kind === 'user' && id === uid);
+      const user = currentTenantsIn(view).find(({ kind, id }) => kind === 'user' && id === uid);
       if (uid !== 0 && !user) throw new Error('only the users of the cluster have a namespace');
       const others = holdersOf(view, roles.server).filter(({ node }) => node !== view.self.id);
       const servers = [view.self, ...others.map(({ member }) => member)].map(({ name, ip }) => ({

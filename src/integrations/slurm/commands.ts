@@ -89,6 +89,8 @@ export interface SlurmNode {
   readonly gres: string;
   readonly cores: number;
   readonly memoryMib: number;
+  /** Number of processors that are kept free for each card. */
+  readonly coresPerCard: number;
   /** Number of processors that jobs do not get. */
   readonly reservedCores: number;
   readonly scratchMib: number;
@@ -105,6 +107,9 @@ export function commentOf(id: string): string {
 /** Prefix of every drain reason that ClusterOS sets. */
 export const drainMark = 'ClusterOS: ';
 
+/** A node that must get no job when it has just registered has this reason. */
+export const registeringReason = `${drainMark}registering`;
+
 export function isDrained({ words }: SlurmNode): boolean {
   return words.includes('drain') || words.includes('draining') || words.includes('drained');
 }
@@ -114,11 +119,18 @@ export function isOurDrain(node: SlurmNode): boolean {
   return isDrained(node) && node.reason.startsWith(drainMark);
 }
 
+/** @throws ServiceError */
+export async function listNodes(host: Host): Promise<SlurmNode[]> {
+  // If slurmctld has no nodes, scontrol exits with 0 or 1, depending on the version.
+  return nodesFrom(await scontrol(host, ['--all', '--oneliner', 'show', 'nodes'], /no nodes/i));
+}
+
 /** Parses the output of `scontrol --oneliner show nodes`. Lines without a node name are skipped. */
 export function nodesFrom(text: string): SlurmNode[] {
   const lines = text.split('\n').filter(line => line.startsWith('NodeName='));
   return lines.map(line => {
     const listIn = (key: string) => wordIn(line, key).split(',').filter(Boolean);
+    const parseCount = (key: string) => Number.parseInt(wordIn(line, key), 10) || 0;
     const comment = wordIn(line, 'Comment');
     return {
       name: wordIn(line, 'NodeName'),
@@ -130,6 +142,7 @@ export function nodesFrom(text: string): SlurmNode[] {
       gres: wordIn(line, 'Gres'),
       cores: Number(wordIn(line, 'CPUTot')),
       memoryMib: Number(wordIn(line, 'RealMemory')),
+      coresPerCard: parseCount('RestrictedCoresPerGPU') * parseCount('ThreadsPerCore'),
       reservedCores: numbersIn(wordIn(line, 'CPUSpecList')).length,
       scratchMib: Number(wordIn(line, 'TmpDisk')),
       address: wordIn(line, 'NodeAddr'),
@@ -142,3 +155,10 @@ export function wordIn(line: string, key: string): string {
   const word = new RegExp(`(?:^| )${key}=(\\S*)`).exec(line)?.[1] ?? '';
   return word === '(null)' ? '' : word;
 }
+
+/** Sums a resource in SLURM's notation, such as the GPUs in `gpu:t4:2(S:0),gpu:a6000:1`. */
+export const countIn = (gres: string, name: 'gpu' | 'shard'): number =>
+  [...gres.matchAll(new RegExp(`(?:^|,)${name}:(?:[^:,(]+:|\\(null\\):)?(\\d+)`, 'g'))].reduce(
+    (sum, [, each]) => sum + Number(each),
+    0,
+  );

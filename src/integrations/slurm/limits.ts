@@ -38,10 +38,6 @@ export const stopPollMs = 50;
 export const registrationTimeoutMs = 5000;
 /** Polling interval while waiting for slurmd to register. */
 export const registrationPollMs = 250;
-/** Default memory per CPU for a job, in MiB. The default is lowered if any worker has less memory per CPU. */
-export const memoryPerCpuMibDefault = 1024;
-/** The default memory per CPU is rounded down to a multiple of this many MiB. Without rounding, every small change would restart slurmctld. */
-export const memoryPerCpuMibStep = 64;
 /** Timeout for creating an empty MariaDB database (measured: 0.3 s). MariaDB writes 126 MB, so a slow disk needs more time. */
 export const databaseMakeTimeoutMs = 60_000;
 /** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but can take longer if MariaDB has to replay its log after a crash. */
@@ -86,8 +82,12 @@ export const userCheckMs = 60_000;
 export const queueUsersMax = 256;
 /** Maximum number of users listed in a UID mismatch report. */
 export const usersShownMax = 3;
-/** How long to wait for the job steps on a removed node to end. SLURM gives them 10 s (KillWait) before it kills them. */
-export const stepsEndTimeoutMs = 20_000;
+/** How long a job may save its work after SIGTERM, in seconds (KillWait). This is SLURM's default. Meanwhile, its node gets no new jobs. */
+export const killWaitS = 30;
+/** How long a background job may save its work before it gives way, in seconds (GraceTime). */
+export const graceTimeS = 120;
+/** How long to wait for the job steps on a removed node to end. */
+export const stepsEndTimeoutMs = (killWaitS + 10) * 1000;
 /** Polling interval while waiting for the job steps on a removed node to end. */
 export const stepsEndPollMs = 200;
 /** Maximum number of jobs per node to process in one reconcile pass. The next pass handles the rest. */

@@ -52,14 +52,22 @@ export const files = {
   containerScript,
   /** The package has this library, which slurmd preloads (worker/spare-reserve.c). */
   reserveGuard: '/usr/lib/clusteros/spare-reserve.so',
+  /** The package has this PAM module, which gives an SSH session the /tmp of its job (config/enter-job.c). */
+  enterJob: '/usr/lib/clusteros/pam_enter_job.so',
   /** Earlier versions wrote it, for "srun --container". It made root run the script above. */
   ociConf: '/etc/slurm/oci.conf',
   /** slurmctld looks for this script in the same folder as its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
   /** Each line has a UID whose jobs the script refuses, and the reason. */
   refusedUsers: '/etc/slurm/clusteros-refused-users',
-  /** Exists if the nodes are at several sites. The script reads what each has. */
-  sites: '/etc/slurm/clusteros-sites',
+  /** The script reads here what each node has. */
+  nodeTable: '/etc/slurm/clusteros-nodes',
+  /** Has the folders that are the same on all members, one to a line. */
+  sharedFolders: '/etc/slurm/clusteros-shared-folders',
+  /** Has the names of the accounting's QOS, with commas between them. */
+  qosNames: '/etc/slurm/clusteros-qos-names',
+  /** Has a line USER|GPUS|CORES for each user with a cap. -1 means none. */
+  userCaps: '/etc/slurm/clusteros-user-caps',
   /** Configuration file for slurmdbd(8), which records job accounting. */
   accountingConf: '/etc/slurm/slurmdbd.conf',
   /** Dump of the accounting database. It is in the state folder, so standby nodes copy it too. */
@@ -68,6 +76,8 @@ export const files = {
   accountingDump: '/var/lib/slurm/slurmctld/accounting.sql.gz',
   /** Has a line USER|ACCOUNT for each association that the lab has made itself. job_submit.lua reads it. */
   labAssociations: '/var/lib/slurm/slurmctld/lab-associations',
+  /** The reservations that lack a node while it registers again. */
+  keptReservations: '/var/lib/slurm/slurmctld/kept-reservations.json',
   /** Exists once the cluster has had a GPU. */
   gpuMark: '/var/lib/slurm/slurmctld/has-had-gpus',
   /** slurmctld writes this file as the user slurm, so the folder must belong to that user. */
@@ -75,6 +85,8 @@ export const files = {
   controllerLease: '/run/clusteros-slurmctld.lease',
   /** Exists if slurmd has run since this machine booted. Contains the gres.conf that it started with. */
   workerBooted: '/run/clusteros-slurmd.started',
+  /** Exists while this node is out of its reservations in order to register again. */
+  workerReserved: '/run/clusteros-slurmd.reserved',
   mailProgram: '/etc/slurm/clusteros-mail',
   /** Exists while the agent sends the mail of jobs to a webhook. */
   hasWebhook: '/run/clusteros-webhook',
@@ -101,6 +113,8 @@ export const folders = {
   mail: '/run/slurmctld',
   /** Has a file for each running job with GPUs, which contains SLURM's numbers of these GPUs. */
   gpuJobs: '/run/clusteros-gpu-jobs',
+  /** Has a file for each running job whose folder was missing when it started. Everybody can read it. */
+  missingFolders: '/run/clusteros-missing-folders',
   /** A ring of files in which the epilog notes the last jobs that ended on this machine. */
   endedJobs: '/run/clusteros-ended-jobs',
   /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */
@@ -119,3 +133,12 @@ export const leaseEndText = 'ClusterOS stopped slurmctld because its lease was n
 
 /** The kinds of generic resources. SLURM hides only listed devices from jobs, so the cards that jobs must not use are listed as `withheld`. */
 export const gresTypes = ['gpu', 'shard', 'withheld'];
+
+/**
+ * SLURM limits GPUs and shards separately. Where cards are shared, each job therefore also takes this license for both, and a user's cap
+ * applies to that. One card is `perCard`, and the cluster never runs out.
+ */
+export const gpuLicense = { name: 'milligpu', perCard: 1000, count: 100_000_000 } as const;
+
+/** A job's comment begins with this text if the task prolog has not let it start. */
+export const failureMark = 'not started: ';

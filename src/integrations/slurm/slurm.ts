@@ -6,6 +6,7 @@ import { SerialQueue } from '../../host/serial.ts';
 import { agentUnit, isRestarting } from '../../host/systemd.ts';
 import { oneLine } from '../../model/one-line.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Integration } from '../../reconcile/controller.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
@@ -18,6 +19,8 @@ import { takenBy } from './controller/controller.ts';
 import { recentEpilogs, registerAgain } from './controller/ended-jobs.ts';
 import { LeaseLender } from './controller/handover.ts';
 import { ControllerLease } from './controller/lease.ts';
+import { Preemptions } from './controller/preemption.ts';
+import { deleteForRegistration } from './controller/reservations.ts';
 import { saveState } from './controller/saved-state.ts';
 import { pauseController } from './controller/slurmctld.ts';
 import { endServing } from './controller/standby.ts';
@@ -86,6 +89,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
         const registered = await registeredNode(host, node);
         return Boolean(registered?.member);
       },
+      'slurm.deleteNode': async (host, { node }) =>
+        deleteForRegistration(host, await options.view(), node).then(() => null, messageOf),
       'slurm.epilogs': recentEpilogs,
       'slurm.saveState': host => parts.accounting.run(() => saveState(host, parts.takenFile)),
       'slurm.queueUsers': async () => queueUsers.users,
@@ -99,7 +104,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
         dumpAccounts(host, parts.accounting, () => takenBy(host, parts.takenFile)),
       'slurm.restoreAccounts': (host, { from }) =>
         parts.accounting.run(() => restoreAccounts(host, from, parts.counterparts)),
-      ...reportRequests(gpuUses, options.wallMs),
+      ...reportRequests(gpuUses, options.view),
     },
     roleGroups: [
       new ControllerGroup(parts),
@@ -108,6 +113,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       new AccountingGroup(parts),
       recoveryGroup(parts),
       gpuUses,
+      new Preemptions(),
     ],
   };
 }

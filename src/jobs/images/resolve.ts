@@ -1,13 +1,17 @@
 // Decides which image a name means for a job. The answers are kept as symbolic links in the home folder, which all members share: a link is
 // created and read in one step.
 import {
+  closeSync,
   existsSync,
   lstatSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readlinkSync,
+  readSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
@@ -51,6 +55,30 @@ function pinJob(link: string, pinned: string): void {
       rmSync(other, { force: true });
 }
 
+function isSquashfs(file: string): boolean {
+  const magic = Buffer.alloc(4);
+  const descriptor = openSync(file, 'r');
+  try {
+    readSync(descriptor, magic);
+  } finally {
+    closeSync(descriptor);
+  }
+  return magic.toString() === 'hsqs';
+}
+
+/** enroot keeps an image's variables, folder and entrypoint in files that Apptainer does not read. @throws JobError for such an image */
+function withoutEnroot(path: string): string {
+  const stats = statSync(path);
+  const isUnpacked =
+    stats.isDirectory() && existsSync(`${path}/etc/rc`) && !existsSync(`${path}/.singularity.d`);
+  if (isUnpacked || (stats.isFile() && isSquashfs(path)))
+    throw new JobError(
+      `${path} is an image in enroot's format, so the job would lack the image's variables`,
+      'name the image that it was imported from, such as --container-image=nvcr.io/nvidia/pytorch:25.01-py3, or build a .sif file with "apptainer build"',
+    );
+  return path;
+}
+
 /**
  * Resolves with the absolute path of an image file, or with the name from {@link pin}. All steps of a job or an array get the
  * answer that the first one got.
@@ -58,7 +86,7 @@ function pinJob(link: string, pinned: string): void {
  */
 export async function resolveImage(name: string, say: Say): Promise<string> {
   if (isFile(name)) {
-    if (existsSync(name)) return resolve(name);
+    if (existsSync(name)) return resolve(withoutEnroot(name));
     throw new JobError(`the image file ${name} does not exist`, 'put it in a folder that all members share');
   }
   const image = referenceFrom(name);

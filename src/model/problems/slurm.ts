@@ -150,6 +150,11 @@ export const slurm = {
     text: '{clash}',
     fix: 'ask an administrator to run "clusterctl user add" for you',
   },
+  'account-expired': {
+    severity: 'refusal',
+    text: 'the account {name} expired on {date}',
+    fix: 'ask an administrator to run "clusterctl user set {name} --expires DATE"',
+  },
   'slow-start': {
     severity: 'error',
     text: '{program} is slow to start: the machine may be overloaded',

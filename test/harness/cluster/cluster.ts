@@ -74,3 +74,7 @@ export const labTree = () => debianTree('trixie', loginPackages);
 /** Runs a script as the user in the home folder, and resolves with its output. */
 export const atHome = (host: Host, script: string) =>
   exec(host, asUser(`set -e; cd; ${script}`), { timeoutMs: 600_000 });
+
+/** sbatch prints this note to standard error for each job without --time. faults/gpu/fair-part.test.ts checks it. */
+export const withoutTimeNote = (text: string) =>
+  text.replace(/^sbatch: the job has the default time limit .*\n/gm, '');

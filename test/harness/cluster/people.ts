@@ -8,7 +8,7 @@ import { must } from '../command.ts';
 import { exec } from '../exec.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
-import { atHome, loginPackages } from './cluster.ts';
+import { atHome, loginPackages, withoutTimeNote } from './cluster.ts';
 import { type ClusterOptions, startCluster, usualLab } from './start.ts';
 import { wheelsOf } from './wheels.ts';
 
@@ -23,7 +23,7 @@ export async function startLab(options: ClusterOptions = {}) {
       ['ssh', `${user}@${host.ip}`, `exec 2>&1; set -e; ${script}`],
       { timeoutMs: 600_000 },
     );
-    return { exitCode, text: stdout };
+    return { exitCode, text: withoutTimeNote(stdout) };
   };
   /** The same, for a script that must succeed. */
   const ssh = async (user: string, host: Host, script: string) => {

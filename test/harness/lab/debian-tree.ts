@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { jobPackages } from '../../../src/model/releases.ts';
 import { cacheFolder } from '../cache-folder.ts';
 
 const commonPackages = [
@@ -17,6 +18,7 @@ const commonPackages = [
   'libatomic1',
   'libc6-dev',
   'libopenmpi-dev',
+  ...jobPackages,
   'mount',
   'openmpi-bin',
   'openssh-server',

@@ -1,7 +1,7 @@
 // Three machines without any of our dependencies, and a fourth that serves a release.
 import assert from 'node:assert/strict';
 import { storagePackages } from '../../../src/model/home.ts';
-import { accountingPackages, mpiPackages } from '../../../src/model/releases.ts';
+import { accountingPackages, jobPackages, mpiPackages } from '../../../src/model/releases.ts';
 import { sharedPath } from '../cluster/cluster.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import { apptainerDependencies } from '../containers/apptainer.ts';
@@ -18,6 +18,7 @@ const dependencies = [
   ...'btrfs-progs iproute2 iptables libatomic1 libpam-systemd logrotate mtools munge nftables'.split(' '),
   ...'liblua5.4-0 openssh-server passwd procps rsync slurm-wlm systemd-timesyncd'.split(' '),
   ...accountingPackages,
+  ...jobPackages,
   ...mpiPackages,
   ...storagePackages,
   ...apptainerDependencies,

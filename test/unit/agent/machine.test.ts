@@ -33,7 +33,7 @@ function machineWith({ devices = [], programs = {}, files = {} }: Machine): Memo
   return host;
 }
 
-const plain = { arch: 'x86_64', cores: 2, kernel: '6.1.0-18-amd64', memoryMib: 7946 };
+const plain = { hostName: 'atlas', arch: 'x86_64', cores: 2, kernel: '6.1.0-18-amd64', memoryMib: 7946 };
 const cards = (vendor: string, model: string, count = 1, lacksDriver = false) => ({
   vendor,
   model,
@@ -166,7 +166,12 @@ test('invalid data is omitted or cleaned, and causes no error', async () => {
     },
   });
   const kernel = `6.1]0;x${'y'.repeat(500)}`.slice(0, factLengthMax);
-  assert.deepEqual(await machineFacts(host), { gpuCount: 1, gpus: [cards('amd', '1002:740f')], kernel });
+  assert.deepEqual(await machineFacts(host), {
+    gpuCount: 1,
+    gpus: [cards('amd', '1002:740f')],
+    kernel,
+    hostName: 'atlas',
+  });
   const readFile = async () => {
     throw new Error('EACCES');
   };

@@ -77,6 +77,7 @@ test("SLURM's first processors are the threads of the first core of the first so
   }
   assert.deepEqual(await processorsOf(host), {
     inOrder: [0, 4, 2, 6, 1, 5, 3, 7],
+    sockets: [2, 2],
     threadsPerCore: 2,
     spareThreads: 0,
   });

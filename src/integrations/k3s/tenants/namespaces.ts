@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { storageInUse } from '../../../model/home.ts';
 import { settingsIn } from '../../../model/k3s.ts';
-import { type Tenant, tenantsIn } from '../../../model/namespaces.ts';
+import { currentTenantsIn, type Tenant } from '../../../model/namespaces.ts';
 import type { Problem } from '../../../model/problems/catalogue.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
@@ -92,7 +92,7 @@ export class Namespaces {
       this.#arePoliciesProven = false;
       this.#resyncAtMs = view.nowMs;
     }
-    const tenants = tenantsIn(view);
+    const tenants = currentTenantsIn(view);
     const seen = await this.#observe();
     const users = tenants.filter(({ kind }) => kind === 'user');
     for (const name of seen.accounts)

@@ -1,30 +1,33 @@
 // Gives each user an association in the accounting, with the shares and limits of `clusterctl user set` (sacctmgr(1)). SLURM then computes
 // the priorities (slurm.schedmd.com/fair_tree.html).
 
-import { keepFiles, textOrEmpty } from '../../../host/file-text.ts';
+import { confMark, keepFiles, textOrEmpty } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import { firstUserId } from '../../../host/limits.ts';
 import { accountName } from '../../../model/accounts.ts';
 import { isSystemId } from '../../../model/limits.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { settingsIn, type User } from '../../../model/users.ts';
+import { hasExpired, settingsIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { outputOf, squeue } from '../commands.ts';
+import { settingsIn as slurmSettingsIn } from '../config/node-resources.ts';
+import { background } from '../config/partitions.ts';
 import { pidOf, slurmctld } from '../daemons/daemons.ts';
 import { userJobsMax } from '../limits.ts';
 import { files, folders, newcomerPrefix } from '../names.ts';
 import { isControllerReady } from '../plan/candidates.ts';
+import { type Association, associationFrom, limitsFor, optionsOf, shardsPerCardIn } from './caps.ts';
 
 /** The associations in this account belong to ClusterOS. Users that an operator has put into another account are left alone. */
 const account = 'clusteros';
 /** How often to look for users from a directory service, and for changes made by hand. */
 const intervalMs = 300_000;
 
-/** Whether some user has a limit of her own. */
+/** Whether there is a limit that only the accounting can enforce. */
 export const hasLimits = (view: ClusterView): boolean =>
-  settingsIn(view)?.users.some(each => (each.maxJobs ?? each.maxCores ?? each.maxGpus) !== undefined) ===
-  true;
+  slurmSettingsIn(view).maxGpusPerUser !== undefined ||
+  (settingsIn(view)?.users ?? []).some(each => (each.maxJobs ?? each.maxCores ?? each.maxGpus) !== undefined);
 
 const sacctmgr = (host: Host, ...args: readonly string[]) =>
   outputOf(host, `"sacctmgr ${args.slice(0, 3).join(' ')}"`, [
@@ -35,30 +38,9 @@ const sacctmgr = (host: Host, ...args: readonly string[]) =>
     ...args,
   ]);
 
-type Limits = Partial<Pick<User, 'shares' | 'maxJobs' | 'maxCores' | 'maxGpus'>>;
-
-/** -1 removes a limit. */
-const optionsOf = ({ shares = 1, maxJobs = -1, maxCores = -1, maxGpus = -1 }: Limits) => [
-  `fairshare=${shares}`,
-  `grpjobs=${maxJobs}`,
-  `grptres=cpu=${maxCores},gres/gpu=${maxGpus}`,
-];
-
-async function associationsOn(host: Host) {
-  const rows = await sacctmgr(host, 'show', 'associations', 'format=account,user,fairshare,grpjobs,grptres');
-  return rows.split('\n').map(row => {
-    const [its, user = '', shares, jobs, tres = ''] = row.split('|');
-    const limit = (name: string) => Number(new RegExp(`${name}=(\\d+)`).exec(tres)?.[1] ?? -1);
-    return {
-      account: its,
-      isOurs: its === account,
-      user,
-      shares: Number(shares),
-      maxJobs: Number(jobs || -1),
-      maxCores: limit('cpu'),
-      maxGpus: limit('gres/gpu'),
-    };
-  });
+async function associationsOn(host: Host): Promise<readonly Association[]> {
+  const format = 'format=account,user,partition,fairshare,grpjobs,grptres';
+  return (await sacctmgr(host, 'show', 'associations', format)).split('\n').map(associationFrom);
 }
 
 /** The UIDs of those whom job_submit.lua has told to try again, because they have no association yet. */
@@ -85,35 +67,72 @@ async function peopleOn(host: Host, uids: readonly string[]): Promise<ReadonlySe
   return new Set(known.filter(name => accountName.safeParse(name).success));
 }
 
-/** Keeps one user from filling the queue. Every job has the QOS `normal`, unless the lab has made others. A limit of the lab stays. */
-async function limitSubmissions(host: Host): Promise<void> {
-  const present = await sacctmgr(host, 'show', 'qos', 'normal', 'format=name,maxsubmitjobsperuser');
-  if (present.trim() === 'normal|')
-    await sacctmgr(host, 'modify', 'qos', 'normal', 'set', `maxsubmitjobsperuser=${userJobsMax}`);
+/** Every job has the QOS `normal`, unless the lab has made others. */
+async function matchQos(host: Host): Promise<void> {
+  const listing = await sacctmgr(host, 'show', 'qos', 'format=name,maxsubmitjobsperuser,flags');
+  const all = listing
+    .trim()
+    .split('\n')
+    .map(line => line.split('|'));
+  await keepFiles(host, { [files.qosNames]: `${confMark}\n${all.map(([each]) => each)}\n` });
+  const [name, jobsMax, flags = ''] = all.find(([each]) => each === 'normal') ?? [];
+  const changes = [
+    // This keeps one user from filling the queue. A limit of the lab stays.
+    ...(jobsMax === '' ? [`maxsubmitjobsperuser=${userJobsMax}`] : []),
+    // Otherwise, a job that is larger than its owner's cap would wait for ever.
+    ...(flags.includes('DenyOnLimit') ? [] : ['flags+=DenyOnLimit']),
+  ];
+  if (name && changes.length > 0) await sacctmgr(host, 'modify', 'qos', 'normal', 'set', ...changes);
 }
 
-async function matchAssociations(
-  host: Host,
-  users: readonly User[],
-  people: ReadonlySet<string>,
-): Promise<void> {
+/** Each user has two associations. What runs under the one for `background` does not count against the limits of the other. */
+async function addAssociations(host: Host, people: ReadonlySet<string>): Promise<void> {
   const before = await associationsOn(host);
-  const ofLab = before
-    .filter(({ isOurs, user }) => !isOurs && user !== '')
-    .map(each => `${each.user}|${each.account}\n`);
-  await keepFiles(host, { [files.labAssociations]: `\n${ofLab.join('')}`.toLowerCase() });
+  const ofLab = before.filter(each => each.account !== account && each.user !== '');
+  const lines = ofLab.map(each => `${each.user}|${each.account}\n`);
+  await keepFiles(host, { [files.labAssociations]: `\n${lines.join('')}`.toLowerCase() });
   // The database ignores the case of a name, and adding one twice would fail for everybody.
   const known = new Set(before.map(({ user }) => user.toLowerCase()));
   const added = [...people].filter(name => !known.has(name.toLowerCase()));
-  if (added.length > 0 && !before.some(({ isOurs }) => isOurs))
-    await sacctmgr(host, 'add', 'account', account);
-  if (added.length > 0) await sacctmgr(host, 'add', 'user', `name=${added.join()}`, `account=${account}`);
-  const ours = (await associationsOn(host)).filter(({ isOurs, user }) => isOurs && user !== '');
+  const ours = before.filter(each => each.account === account);
+  if (added.length > 0 && ours.length === 0) await sacctmgr(host, 'add', 'account', account);
+  const add = async (names: readonly string[], ...options: readonly string[]) => {
+    if (names.length > 0)
+      await sacctmgr(host, 'add', 'user', `name=${names}`, `account=${account}`, ...options);
+  };
+  await add(added);
+  const usersIn = (wanted: string) => ours.filter(each => each.partition === wanted).map(({ user }) => user);
+  const lacking = usersIn('').filter(user => people.has(user) && !usersIn(background).includes(user));
+  await add([...added, ...lacking], `partition=${background}`);
+}
+
+async function matchAssociations(host: Host, view: ClusterView, people: ReadonlySet<string>): Promise<void> {
+  const { users = [] } = settingsIn(view) ?? {};
+  const policy = {
+    maxGpus: slurmSettingsIn(view).maxGpusPerUser,
+    shardsPerCard: shardsPerCardIn(view),
+    wallMs: view.wallMs,
+  };
+  const ours = (await associationsOn(host)).filter(
+    each => each.account === account && each.user !== '' && ['', background].includes(each.partition),
+  );
+  const caps: string[] = [];
   for (const present of ours) {
     const where = ['user', 'where', `name=${present.user}`, `account=${account}`];
     const user = users.find(({ name }) => name === present.user);
-    if (user && `${optionsOf(user)}` !== `${optionsOf(present)}`)
-      await sacctmgr(host, 'modify', ...where, 'set', ...optionsOf(user));
+    const wanted = limitsFor(present, user, policy);
+    if (`${optionsOf(wanted)}` !== `${optionsOf(present)}`)
+      await sacctmgr(
+        host,
+        'modify',
+        ...where,
+        `partition=${present.partition || '""'}`,
+        'set',
+        ...optionsOf(wanted),
+      );
+    if (present.partition !== '') continue;
+    if (wanted.maxGpus >= 0 || wanted.maxCores >= 0)
+      caps.push(`${present.user}|${wanted.maxGpus}|${wanted.maxCores}\n`);
     // A directory service may know users that it does not list.
     if (user || people.has(present.user) || (await entriesOf(host, 'passwd', [present.user]))[0]?.[0])
       continue;
@@ -125,6 +144,7 @@ async function matchAssociations(
       /Job\(s\) (active|running)/,
     );
   }
+  await keepFiles(host, { [files.userCaps]: caps.length > 0 ? `${confMark}\n${caps.join('')}` : undefined });
 }
 
 /** When the accounting begins, SLURM blocks the waiting jobs that have no association, until somebody gives them an account. */
@@ -146,17 +166,25 @@ export function regularAssociations() {
   let accountingVersion = 0;
   return async (host: Host, view: ClusterView, { token }: ServiceReport): Promise<Partial<ServiceReport>> => {
     const { version = 0 } = view.settings.users ?? {};
-    const goal = `${token} ${await pidOf(host, slurmctld)} ${version} ${await textOrEmpty(host, '/etc/passwd')}`;
+    const { users = [] } = settingsIn(view) ?? {};
+    const goal = JSON.stringify({
+      token,
+      pid: await pidOf(host, slurmctld),
+      versions: [version, view.settings.slurm?.version],
+      shards: shardsPerCardIn(view),
+      expired: users.filter(user => hasExpired(user, view.wallMs)).length,
+      accounts: await textOrEmpty(host, '/etc/passwd'),
+    });
     const newcomers = await newcomersOn(host);
     const isCurrent = goal === last.goal && view.nowMs - last.atMs < intervalMs;
     if (!isControllerReady(view) || (isCurrent && newcomers.length === 0))
       return { status: { accountingVersion } };
     for (const uid of newcomers) await host.removeFile(`${folders.mail}/${newcomerPrefix}${uid}`);
-    const { users = [] } = settingsIn(view) ?? {};
     // A directory service may know a user of the cluster without listing her.
     const people = await peopleOn(host, [...newcomers, ...users.map(({ uid }) => String(uid))]);
-    await limitSubmissions(host);
-    await matchAssociations(host, users, people);
+    await matchQos(host);
+    await addAssociations(host, people);
+    await matchAssociations(host, view, people);
     await unblockJobs(host);
     last = { goal, atMs: view.nowMs };
     // The account of a new user may still be on its way to this machine.

@@ -7,7 +7,9 @@ import { runChecked } from '../../../host/run-checked.ts';
 import { readScript } from '../../../host/scripts.ts';
 import { problemText } from '../../../model/problems/catalogue.ts';
 import type { AnswerTo, RequestOf } from '../../../model/requests.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { errorFrom } from '../errors.ts';
+import { shardsByMember, shardsPerCardIn } from './caps.ts';
 import { sendsRecords } from './registration.ts';
 
 const recentHours = new CostlyAnswers<AnswerTo<'slurm.hours'>>();
@@ -15,6 +17,9 @@ const recentLoad = new CostlyAnswers<AnswerTo<'slurm.load'>>();
 
 const hoursScript = readScript(new URL('./hours.sh', import.meta.url));
 const loadScript = readScript(new URL('./load.sh', import.meta.url));
+
+/** If no card is shared any more, a shard of the past counts as a quarter, as in fair share. */
+const usualParts = (view: ClusterView) => shardsPerCardIn(view) || 4;
 
 /** Runs a script that asks sacct(1). @throws Error for the user */
 export async function linesOf(
@@ -33,9 +38,12 @@ export async function linesOf(
 }
 
 /** @throws Error for the user */
-export const usedHours = (host: Host, { seconds }: RequestOf<'slurm.hours'>) =>
+export const usedHours = (host: Host, view: ClusterView, { seconds }: RequestOf<'slurm.hours'>) =>
   recentHours.get(String(seconds), async () => {
-    const rows = (await linesOf(host, hoursScript, [String(seconds)])).map(line => line.split(' '));
+    const parts = [...shardsByMember(view)].map(pair => pair.join('='));
+    const rows = (await linesOf(host, hoursScript, [seconds, parts, usualParts(view)].map(String))).map(
+      line => line.split(' '),
+    );
     return rows.map(([user = '', cores, gpus]) => ({
       user,
       coreHours: Number(cores),
@@ -44,13 +52,13 @@ export const usedHours = (host: Host, { seconds }: RequestOf<'slurm.hours'>) =>
   });
 
 /** @throws Error for the user */
-export const loadOver = (host: Host, { isWeek }: RequestOf<'slurm.load'>, nowMs: number) =>
+export const loadOver = (host: Host, view: ClusterView, { isWeek }: RequestOf<'slurm.load'>) =>
   recentLoad.get(String(isWeek), async () => {
-    const endS = Math.floor(nowMs / 1000);
+    const endS = Math.floor(view.wallMs / 1000);
     const stepS = isWeek ? 3600 : 600;
     const count = isWeek ? 168 : 144;
-    const rows = (await linesOf(host, loadScript, [endS, stepS, count].map(String))).map(line =>
-      line.split(' '),
+    const rows = (await linesOf(host, loadScript, [endS, stepS, count, usualParts(view)].map(String))).map(
+      line => line.split(' '),
     );
     const column = (at: number) => rows.map(row => Number(row[at]));
     return {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SLURM's Epilog. It must not fail, because SLURM would drain the node.
 : "${gpu_jobs:?}" "${ended_jobs:?}" "${epilogs_kept:?}" "${scratch:?}" "${scratch_ready:?}" "${tmpdirs:?}" "${scopes:?}" "${untraceable:?}" "${namespaces:?}"
+: "${missing_folders:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 # Programs are left if slurmstepd has died, or has given up on a fork bomb.
 for each in "$scopes"/*slurmstepd.scope/"job_$SLURM_JOB_ID"/step_*/user/cgroup.kill; do [ ! -e "$each" ] || echo 1 >"$each"; done
@@ -11,6 +12,7 @@ for each in "$namespaces/${SLURM_JOB_ID:?}" "$namespaces/$SLURMD_NODENAME/$SLURM
   [ ! -d "$each" ] || { umount --lazy "$each"; rm -rf --one-file-system "$each"; }
 done
 [ ! -e "$gpu_jobs/$SLURM_JOB_ID" ] || rm -f "$gpu_jobs/$SLURM_JOB_ID"
+[ ! -e "$missing_folders/$SLURM_JOB_ID" ] || rm -f "$missing_folders/$SLURM_JOB_ID"
 [ -d "$ended_jobs" ] || mkdir -m 700 "$ended_jobs"
 date "+$SLURM_JOB_ID %s" >"$ended_jobs/$((SLURM_JOB_ID % epilogs_kept))"
 [ -e "$scratch_ready" ] && cd / || exit 0

@@ -5,8 +5,8 @@ import { homeMountUnit } from '../../../host/home-mount.ts';
 import type { Host } from '../../../host/host.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { untraceable } from '../../../host/untraceable.ts';
-import { jobProgram } from '../../../model/containers.ts';
-import { projectsFolder, sharedFolder } from '../../../model/folders.ts';
+import { jobCommands, jobProgram } from '../../../model/containers.ts';
+import { modulesFolder, projectsFolder, sharedFolder } from '../../../model/folders.ts';
 import {
   imagesName,
   loginTmpName,
@@ -16,28 +16,31 @@ import {
 } from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
 import { epilogsKept } from '../limits.ts';
-import { files, folders } from '../names.ts';
+import { failureMark, files, folders } from '../names.ts';
 import { type GeneratedFile, generate } from './generated-files.ts';
 
-/**
- * @param ips IPv4 addresses of all members
- * @param device local network interface that has one of these addresses, such as `tailscale0`
- * @param confines whether slurmd can limit jobs to the resources that they requested
- * @param plugin path of the SPANK plugin for this machine's SLURM
- * @param release this machine's release of SLURM, such as `24.11`
- */
-export function jobFiles(
-  ips: readonly string[],
-  device: string | undefined,
-  confines: boolean,
-  plugin?: string,
-  release = '',
-): readonly GeneratedFile[] {
+export interface JobSetup {
+  /** IPv4 addresses of all members. */
+  readonly ips: readonly string[];
+  /** The local network interface that has one of these addresses, such as `tailscale0`. */
+  readonly device: string | undefined;
+  /** Whether slurmd can limit jobs to the resources that they requested. */
+  readonly confines: boolean;
+  /** The path of the SPANK plugin for this machine's SLURM. */
+  readonly plugin?: string | undefined;
+  /** This machine's release of SLURM, such as `24.11`. */
+  readonly release?: string | undefined;
+  /** Whether the shared folders are on NFS. */
+  readonly hasNfs?: boolean;
+}
+
+export function jobFiles(setup: JobSetup): readonly GeneratedFile[] {
+  const { confines, plugin, release = '' } = setup;
   return [
     { path: files.prolog, text: prolog, mode: 0o755 },
     { path: files.mailProgram, text: mailProgram, mode: 0o755 },
     { path: files.epilog, text: epilog, mode: 0o755 },
-    { path: files.taskProlog, text: taskProlog(ips, plugin !== undefined, device), mode: 0o755 },
+    { path: files.taskProlog, text: taskProlog(setup), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
     { path: files.pluginsConf, text: pluginsConf(plugin), mode: 0o644 },
     ...(confines ? [{ path: files.cgroupConf, text: cgroupConf(release), mode: 0o644 }] : []),
@@ -58,6 +61,9 @@ const prolog = withVariables(
     generated: confMark,
     verified: verifiedFolder,
     refusal_mark: files.refusalMark,
+    missing_folders: folders.missingFolders,
+    namespace_conf: files.namespaceConf,
+    untraceable: untraceable.join(' '),
   },
   confMark,
 );
@@ -78,6 +84,7 @@ const epilog = withVariables(
   readScript(new URL('./epilog.sh', import.meta.url)),
   {
     gpu_jobs: folders.gpuJobs,
+    missing_folders: folders.missingFolders,
     ended_jobs: folders.endedJobs,
     epilogs_kept: epilogsKept,
     namespaces: folders.namespaces,
@@ -111,34 +118,40 @@ BasePath=${folders.namespaces} AutoBasePath=true Shared=true CloneNSScript=${fil
 
 const sshdSessions = '/etc/pam.d/sshd';
 
-/** Makes SSH sessions from members part of their user's job. Without `isWanted`, undoes that. */
+/** Makes the SSH sessions that a job opens part of that job. Without `isWanted`, undoes that. */
 export async function keepAdoption(host: Host, isWanted: boolean): Promise<void> {
   if ((await host.readFile(sshdSessions)) === undefined) return;
   const text = withVariables(
     readScript(new URL('./adopt.sh', import.meta.url)),
-    {
-      namespaces: folders.namespaces,
-      scopes: folders.scopes,
-      gpu_jobs: folders.gpuJobs,
-    },
+    { namespaces: folders.namespaces, scopes: folders.scopes },
     confMark,
   );
   if (isWanted) await generate(host, { path: files.adopt, text, mode: 0o755 });
-  const line = `session optional pam_exec.so quiet stdout type=open_session ${files.adopt}`;
-  await keepBlock(host, sshdSessions, isWanted ? [line] : []);
+  const lines = [
+    `session optional pam_exec.so quiet stdout type=open_session ${files.adopt}`,
+    // With the dash, PAM is silent if the module is missing, as for an agent that runs from a checkout (pam.conf(5)).
+    `-session optional ${files.enterJob}`,
+  ];
+  await keepBlock(host, sshdSessions, isWanted ? lines : []);
 }
 
-const taskProlog = (ips: readonly string[], hasPlugin: boolean, device = '') =>
+const taskProlog = ({ ips, plugin, device = '', hasNfs }: JobSetup) =>
   withVariables(
     readScript(new URL('./task-prolog.sh', import.meta.url)),
     {
       network: networkOf(ips),
       device,
-      has_plugin: String(hasPlugin),
+      has_plugin: String(plugin !== undefined),
+      job_commands: hasNfs ? jobCommands : '',
       gres_conf: files.gresConf,
       scratch: scratchFolder,
       login_tmp: loginTmpName,
       spool: folders.spool,
+      scratch_ready: scratchReadyFile,
+      modules: modulesFolder,
+      lmod_init: '/usr/share/lmod/lmod/init/bash',
+      failure_mark: failureMark,
+      missing_folders: folders.missingFolders,
     },
     confMark,
   );

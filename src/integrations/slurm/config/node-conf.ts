@@ -5,12 +5,13 @@ import { basename, dirname } from 'node:path';
 import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { pluginFor } from '../../../model/containers.ts';
+import { isPath, storageInUse } from '../../../model/home.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
 import { files, folders, mungeKey } from '../names.ts';
 import { controllerCandidates, ownNode } from '../plan/candidates.ts';
-import { releaseOf, versionOf } from '../plan/versions.ts';
+import { isCurrentRelease, releaseOf, versionOf } from '../plan/versions.ts';
 import { keepApptainerConf } from './apptainer-conf.ts';
 import { generate } from './generated-files.ts';
 import { jobFiles, keepAdoption, namespaceFiles } from './job-files.ts';
@@ -36,6 +37,7 @@ export function nodeConfText(view: ClusterView): string {
     hasScratch: hasLogins(view),
     hasNamespaces: hasNamespaces(view),
     confines: confines(view),
+    hasPmix: isCurrentRelease(ownNode(view)),
     ...accounting,
   });
 }
@@ -44,9 +46,7 @@ const hasLogins = (view: ClusterView, node = ownNode(view)) => node?.capabilitie
 
 /** Whether each job on the node gets its own /tmp and /dev/shm. Earlier releases of SLURM lack CloneNSScript. */
 export const hasNamespaces = (view: ClusterView, node = ownNode(view)) =>
-  hasLogins(view, node) &&
-  (releaseOf(versionOf(node)) ?? '') >= '24.11' &&
-  allowsNamespaces(settingsIn(view));
+  hasLogins(view, node) && isCurrentRelease(node) && allowsNamespaces(settingsIn(view));
 
 /** Whether this node limits jobs to the resources that they requested. */
 export function confines(view: ClusterView): boolean {
@@ -66,11 +66,16 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
   // First write the files that slurm.conf refers to, because jobs fail without them.
   let isNew = false;
-  const release = releaseOf(versionOf(ownNode(view)));
-  for (const file of [
-    ...jobFiles(ips, host.interfaceWith(view.self.ip), confines(view), await pluginOn(host, view), release),
-    ...(hasNamespaces(view) ? namespaceFiles : []),
-  ])
+  const storage = storageInUse(view) ?? 'none';
+  const setup = {
+    ips,
+    device: host.interfaceWith(view.self.ip),
+    confines: confines(view),
+    plugin: await pluginOn(host, view),
+    release: releaseOf(versionOf(ownNode(view))),
+    hasNfs: storage !== 'none' && !isPath(storage),
+  };
+  for (const file of [...jobFiles(setup), ...(hasNamespaces(view) ? namespaceFiles : [])])
     if (await generate(host, file)) isNew = true;
   if (!allowsNamespaces(settingsIn(view)) && (await isGenerated(host, files.namespaceConf)))
     await host.removeFile(files.namespaceConf);

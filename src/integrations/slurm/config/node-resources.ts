@@ -1,13 +1,12 @@
-// Computes the resources that SLURM registers for a machine: memory for jobs, and features that jobs and partitions can require. Pure.
+// Reads the SLURM settings, and computes the features of a machine that jobs and partitions can require. Pure.
 
-import { sharesOf } from '../../../model/division.ts';
 import { problemText } from '../../../model/problems/catalogue.ts';
 import type { Partition, SlurmSettings } from '../../../model/slurm.ts';
 import { refusalOf, settingsOf } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
-import { memoryPerCpuMibDefault, memoryPerCpuMibStep } from '../limits.ts';
 import { service } from '../names.ts';
+import { partitionsOf, selectsNodes } from './partitions.ts';
 
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSettings {
   return settingsOf(settings[service]);
@@ -19,45 +18,6 @@ export function unreadableSettings({ settings }: ClusterView): string | undefine
   const refusal = decided && refusalOf(decided);
   if (!refusal) return undefined;
   return problemText('slurm-settings-unreadable', { version: decided.version, why: refusal });
-}
-
-/**
- * Memory per CPU, in MiB, for jobs that do not request memory. Returns the operator's setting, if there is one. Otherwise, returns
- * `memoryPerCpuMibDefault`, reduced if necessary so that every worker has that much memory for each of its CPUs. Without a default, a job
- * would get all of a machine's memory.
- */
-export function memoryPerCpuMib(view: ClusterView): number {
-  const { memoryPerCpuMib: set } = settingsIn(view);
-  if (set > 0) return set;
-  const workers = new Set(
-    view.assignments
-      .filter(each => each.service === service && each.role === 'worker')
-      .map(({ node }) => node),
-  );
-  const shares = view.nodes
-    .filter(({ id }) => workers.has(id))
-    .flatMap(node => {
-      const { jobs } = sharesOf(view, node) ?? {};
-      return jobs?.cores ? [jobs.memoryMib / jobs.cores] : [];
-    });
-  const least = Math.min(memoryPerCpuMibDefault, ...shares);
-  // Round down to a multiple of `memoryPerCpuMibStep`, so that small differences between machines do not change the value.
-  return Math.max(memoryPerCpuMibStep, Math.floor(least / memoryPerCpuMibStep) * memoryPerCpuMibStep);
-}
-
-export type SlurmPartition = Partition & { readonly needsGpu?: true };
-
-/**
- * Adds the partition `gpu`, which job scripts from other clusters ask for, unless the lab has its own. It is the part of the default
- * partition that has GPUs, with the same limits.
- */
-export function partitionsOf(
-  { partitions }: Pick<SlurmSettings, 'partitions'>,
-  hasGpus: boolean,
-): readonly SlurmPartition[] {
-  const main = partitions.find(each => each.default);
-  if (!hasGpus || !main || partitions.some(({ name }) => name.toLowerCase() === 'gpu')) return partitions;
-  return [...partitions, { ...main, name: 'gpu', default: false, needsGpu: true }];
 }
 
 /** The SLURM feature that assigns a machine to a partition. */
@@ -91,10 +51,6 @@ export function featuresOf(
 export const anySite = 'any_site';
 /** The features of a node at the site with this number. Unlike a name, a number in the constraint of a waiting job survives a change of the tags. */
 export const siteFeatures = (site = 1): readonly string[] => [anySite, `site${site}`];
-
-export function selectsNodes({ tags, needsGpu }: Pick<SlurmPartition, 'tags' | 'needsGpu'>): boolean {
-  return needsGpu === true || Object.keys(tags).length > 0;
-}
 
 function featureWord(text: string): string {
   return text.replace(/[^A-Za-z0-9_.]/g, '_');

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SLURM's Prolog. It holds a job back while the agent mounts the shared folders again. If that takes too long, SLURM requeues the job
-# and drains the node. The script never touches /cluster or /scratch, where it could hang, and ends before BatchStartTimeout.
+# and drains the node. The script never touches the shared folders, where it could hang, and ends before BatchStartTimeout.
 : "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${verified:?}" "${refusal_mark:?}"
+: "${missing_folders:?}" "${namespace_conf:?}" "${untraceable:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 # Only a failure keeps the job from starting. SLURM then drains the node, which the agent undoes when it finds a recent mark.
 refuse() {
@@ -30,6 +31,17 @@ if [ "${SLURM_JOB_UID:-0}" != 0 ]; then
 fi
 # shellcheck disable=SC2174
 [ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 "$gpu_jobs" && echo "$SLURM_JOB_GPUS" >"$gpu_jobs/$SLURM_JOB_ID"; }
+# SLURM is about to create the folders on the way to the job's output, so the task prolog could not tell that the job's own was missing.
+is_folder_missing() {
+  case $SLURM_JOB_WORK_DIR in
+    / | /tmp | '') return 1 ;;
+    /cluster/*) [ ! -e "$mount_unit" ] || return 1 ;;
+    /tmp/?* | /dev/shm/?*) [ ! -e "$namespace_conf" ] || return 0 ;;
+  esac
+  # shellcheck disable=SC2086 # several options
+  timeout --signal=KILL 5 setpriv $untraceable --reuid="$SLURM_JOB_UID" --regid="$SLURM_JOB_GID" --init-groups test ! -d "$SLURM_JOB_WORK_DIR"
+}
+if is_folder_missing 2>/dev/null; then install -D /dev/null "$missing_folders/$SLURM_JOB_ID"; fi
 [ -e "$mount_unit" ] || exit 0
 # Every job pays for each program that is started here, so the usual case comes first.
 grep -q '^[^ ]* /cluster ' /proc/mounts && exit 0

@@ -25,7 +25,9 @@ import {
   isControllerReady,
 } from '../plan/candidates.ts';
 import { faultIn } from './conf-check.ts';
+import { confines } from './node-conf.ts';
 import { settingsIn, unreadableSettings } from './node-resources.ts';
+import { partitionsOf, type SlurmPartition } from './partitions.ts';
 import { ownKeyIn, slurmConfText } from './slurm-conf.ts';
 
 export const settingsValidator: SettingsValidator = {
@@ -35,8 +37,10 @@ export const settingsValidator: SettingsValidator = {
     const refusal = await refusalOf(host, view, settings, context?.packages ?? []);
     if (refusal) return refusal;
     const before = settingsIn(view);
-    const kept = new Map(settings.partitions.map(each => [each.name, JSON.stringify(each.tags)]));
-    const touched = before.partitions.filter(({ name, tags }) => kept.get(name) !== JSON.stringify(tags));
+    const kept = new Map(partitionsOf(settings, true).map(each => [each.name, JSON.stringify(each.tags)]));
+    const touched = partitionsOf(before, true).filter(
+      ({ name, tags }) => kept.get(name) !== JSON.stringify(tags),
+    );
     return {
       settings,
       changes: changesBetween(before, settings),
@@ -45,7 +49,7 @@ export const settingsValidator: SettingsValidator = {
   },
   retagged(host, view, next) {
     const settings = settingsIn(view);
-    const shrinking = settings.partitions.filter(({ tags }) =>
+    const shrinking = partitionsOf(settings, true).filter(({ tags }) =>
       view.nodes.some((node, at) => hasTags(node, tags) && !hasTags(next.nodes[at] ?? node, tags)),
     );
     return endedJobs(host, view, shrinking, settings);
@@ -73,7 +77,13 @@ async function refusalOf(
       path: ['accounting'],
     };
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
-  const conf = slurmConfText({ clusterName: view.clusterName, controllers, settings, local: '' });
+  const conf = slurmConfText({
+    clusterName: view.clusterName,
+    controllers,
+    settings,
+    confines: confines(view),
+    local: '',
+  });
   const fault = await faultIn(host, conf);
   if (fault === undefined) return undefined;
   const line = settings.extra.findIndex(each => fault.includes(each.split('=')[0] ?? each));
@@ -122,7 +132,7 @@ export function pendingAccounting(view: ClusterView): Decision[] {
 async function endedJobs(
   host: Host,
   view: ClusterView,
-  touched: SlurmSettings['partitions'],
+  touched: readonly SlurmPartition[],
   after: SlurmSettings,
 ): Promise<readonly string[]> {
   if (touched.length === 0 || !controllerAssignment(view)) return [];
@@ -131,7 +141,7 @@ async function endedJobs(
   const queued = queue.split(/[\s,]+/);
   return touched.flatMap(({ name }) => {
     const count = queued.filter(each => each === name).length;
-    const what = after.partitions.some(each => each.name === name)
+    const what = partitionsOf(after, true).some(each => each.name === name)
       ? 'whose set of machines will change'
       : 'which is being removed';
     return count === 0 ? [] : [`terminate ${countText(count, 'job')} in partition ${name}, ${what}`];

@@ -3,17 +3,29 @@
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../../host/file-text.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
-import { plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
+import { minutesOf, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
 import {
   arraySizeMax,
   fairShareWeight,
+  graceTimeS,
+  killWaitS,
   messageTimeoutS,
   nodeConnectTimeoutS,
   queueJobsMax,
   slurmNodesMax,
 } from '../limits.ts';
-import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
-import { partitionFeature, partitionsOf, type SlurmPartition, selectsNodes } from './node-resources.ts';
+import {
+  accountingPort,
+  controllerPort,
+  files,
+  folders,
+  gpuLicense,
+  gresTypes,
+  workerPort,
+} from '../names.ts';
+import type { JobDefaults } from './job-defaults.ts';
+import { partitionFeature } from './node-resources.ts';
+import { background, partitionsOf, type SlurmPartition, selectsNodes, timeLimitsOf } from './partitions.ts';
 
 export interface SlurmConf {
   /** Name of the cluster. SLURM allows up to 40 characters: lower-case letters, digits, `-` and `_` (slurm.conf(5)). */
@@ -21,8 +33,10 @@ export interface SlurmConf {
   /** The active controller first, then the standby nodes. */
   readonly controllers: readonly ControllerHost[];
   readonly settings: SlurmSettings;
-  /** Only for slurmctld: memory per CPU for jobs that do not request memory. */
-  readonly memoryPerCpuMib?: number;
+  /** Only for slurmctld: what a job gets unless it asks for cores or memory. */
+  readonly jobDefaults?: JobDefaults;
+  /** Whether SLURM's packages bring the library of its PMIx plugin. Without that, no step would start. */
+  readonly hasPmix?: boolean;
   /** Whether the machine can limit jobs to the resources that they requested (capabilities.ts). */
   readonly confines?: boolean;
   readonly hasScratch?: boolean;
@@ -47,47 +61,78 @@ export interface ControllerHost {
   readonly ip: string;
 }
 
-/** Renders slurm.conf(5). The output is deterministic. */
-export function slurmConfText({
-  clusterName,
-  controllers,
-  settings,
-  memoryPerCpuMib,
-  confines = false,
-  hasScratch = false,
-  hasNamespaces = false,
-  contains = hasNamespaces,
-  hasGpus = false,
-  accountingHost,
-  local,
-}: SlurmConf): string {
-  const name = clusterName
-    .toLowerCase()
-    .replace(/[^a-z0-9_-]/g, '-')
-    .slice(0, 40);
-  const memory = memoryPerCpuMib === undefined ? '' : `DefMemPerCPU=${memoryPerCpuMib}\n`;
-  const extra = settings.extra.map(line => `${line}\n`).join('');
-  const unlessSet = (key: string, value: string) =>
-    new RegExp(`^${key}\\s*=`, 'im').test(extra) ? '' : `${key}=${value}\n`;
-  const isAccounted = accountingHost !== undefined;
-  const defaults = Object.entries({
+/** The settings that the lab's own lines replace. */
+function defaultsOf(conf: SlurmConf): Readonly<Record<string, string | number>> {
+  const { settings, jobDefaults, confines, hasScratch, hasNamespaces, contains = hasNamespaces } = conf;
+  const { perGpu } = jobDefaults ?? {};
+  const isAccounted = conf.accountingHost !== undefined;
+  return {
     MailProg: files.mailProgram,
     PlugStackConfig: files.pluginsConf,
-    // Otherwise, a job would get the groups that its user has on the controller, whose numbers can mean docker or sudo here.
-    LaunchParameters: 'disable_send_gids',
+    // Without the first, a job would get the groups that its user has on the controller, whose numbers can mean docker or sudo here. With
+    // the second, the shell of salloc runs on the node.
+    LaunchParameters: 'disable_send_gids,use_interactive_step',
     MaxArraySize: arraySizeMax,
     MaxJobCount: queueJobsMax,
     ScronParameters: 'enable',
     // Otherwise, some builds of slurmd leave out Intel's efficient cores, and others do not.
     SlurmdParameters: 'allow_ecores',
-    ...(contains && allowsNamespaces(settings) && { PrologFlags: 'Contain' }),
+    // Otherwise, each task of an MPI program would be a program of its own.
+    MpiDefault: conf.hasPmix ? 'pmix' : 'none',
+    KillWait: killWaitS,
+    // A requeued job keeps the output of its earlier runs.
+    JobFileAppend: 1,
+    // A login may lock only 8 MiB, which is too little for InfiniBand and NCCL.
+    ...(!sets(settings, 'PropagateResourceLimits') && { PropagateResourceLimitsExcept: 'MEMLOCK' }),
+    // Otherwise, a job that none of its partitions allows would wait for ever.
+    EnforcePartLimits: 'ANY',
+    ...(!hasOwnPreemption(settings) && { PreemptType: 'preempt/partition_prio', PreemptMode: 'REQUEUE' }),
+    // SLURM forwards X11 only with control groups. Its usual place for the cookie is TmpFS, where users cannot write.
+    ...(contains && allowsNamespaces(settings) && { PrologFlags: confines ? 'Contain,X11' : 'Contain' }),
+    X11Parameters: 'home_xauthority',
     ...(hasNamespaces && allowsNamespaces(settings) && { JobContainerType: 'job_container/tmpfs' }),
     ...(hasScratch && { TmpFS: scratchFolder }),
+    ...(perGpu && { DefCpuPerGPU: perGpu.cpus, DefMemPerGPU: perGpu.memoryMib }),
+    // job_submit.lua puts some jobs first, also without accounting.
+    PriorityType: 'priority/multifactor',
     ...(isAccounted && fairShare),
     // SLURM then also refuses users without an association (accounting/fair-share.ts).
     ...(isAccounted && { AccountingStorageEnforce: 'limits' }),
-  }).map(([key, value]) => unlessSet(key, String(value)));
-  const partitions = partitionsOf(settings, hasGpus).map(each => partitionLines(each, isAccounted));
+    // The comment says why a job could not start (task-prolog.sh).
+    ...(isAccounted && { AccountingStoreFlags: 'job_comment' }),
+  };
+}
+
+/** The value that the lab's own lines give to a key. The last line counts. */
+const valueIn = ({ extra }: SlurmSettings, key: string) =>
+  extra.findLast(line => line.toLowerCase().startsWith(`${key.toLowerCase()}=`))?.slice(key.length + 1);
+const sets = (settings: SlurmSettings, key: string) => valueIn(settings, key) !== undefined;
+const hasOwnPreemption = (settings: SlurmSettings) => sets(settings, 'PreemptType');
+
+/** Renders slurm.conf(5). The output is deterministic. */
+export function slurmConfText(conf: SlurmConf): string {
+  const {
+    controllers,
+    settings,
+    jobDefaults,
+    confines = false,
+    hasGpus = false,
+    accountingHost,
+    local,
+  } = conf;
+  const name = conf.clusterName
+    .toLowerCase()
+    .replace(/[^a-z0-9_-]/g, '-')
+    .slice(0, 40);
+  const memory = jobDefaults ? `DefMemPerCPU=${jobDefaults.memoryPerCpuMib}\n` : '';
+  // job_submit.lua reads this, because SLURM has no such setting.
+  const interactiveTime = `# InteractiveMinutes=${minutesOf(settings.interactiveTime)}\n`;
+  const extra = settings.extra.map(line => `${line}\n`).join('');
+  const licenses = [valueIn(settings, 'Licenses'), `${gpuLicense.name}:${gpuLicense.count}`].filter(Boolean);
+  const unlessSet = (key: string, value: string | number) => (sets(settings, key) ? '' : `${key}=${value}\n`);
+  const isAccounted = accountingHost !== undefined;
+  const defaults = Object.entries(defaultsOf(conf)).map(([key, value]) => unlessSet(key, value));
+  const partitions = partitionsOf(settings, hasGpus).map(each => partitionLines(each, settings, isAccounted));
   return `${confMark}
 ClusterName=${name}
 ${controllers.map(({ hostName, ip }) => `SlurmctldHost=${hostName}(${ip})\n`).join('')}AuthType=auth/munge
@@ -101,11 +146,11 @@ SlurmctldPidFile=${files.controllerPid}
 SlurmdPidFile=${files.workerPid}
 SlurmctldLogFile=${files.controllerLog}
 SlurmdLogFile=${files.workerLog}
-MpiDefault=none
 ${unlessSet('Prolog', files.prolog)}${unlessSet('Epilog', files.epilog)}${unlessSet('TaskProlog', files.taskProlog)}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, isAccounted)}${accountingLines(accountingHost)}SelectType=select/cons_tres
 SelectTypeParameters=CR_Core_Memory
 # By default, an idle scheduler runs only once a minute, which is too slow after a failover.
-SchedulerParameters=sched_interval=3,bf_interval=3,nohold_on_prolog_fail
+# Backfill plans as far ahead as it can, but only for the first waiting job: each plan holds whole machines, with their idle cards.
+SchedulerParameters=sched_interval=3,bf_interval=3,bf_window=43200,bf_job_part_count_reserve=1,nohold_on_prolog_fail
 # slurmctld and the nodes have different files on purpose, so do not warn about it.
 DebugFlags=NO_CONF_HASH
 # A node that returns after a crash gets jobs again automatically.
@@ -116,14 +161,14 @@ MessageTimeout=${messageTimeoutS}
 BatchStartTimeout=${messageTimeoutS}
 ${local === undefined ? '' : `TCPTimeout=${nodeConnectTimeoutS}\n`}# The controller drains a silent node within seconds, so these limits only decide when its running jobs are given up.
 SlurmdTimeout=${settings.keepJobsMinutes * 60}
-KillWait=10
 # Without this limit, an srun or salloc that dies unnoticed, for example during a failover, would keep its CPUs forever.
 InactiveLimit=${settings.keepJobsMinutes * 60}
 MaxNodeCount=${slurmNodesMax}
 # Dynamic nodes are not in this file, so slurmctld sends messages to each node directly.
 TreeWidth=65533
 # By default, slurmd runs on the cores that jobs do not get, and unconfined jobs would inherit them.
-${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTypes.join())}${defaults.join('')}${memory}${partitions.join('')}${extra}# Lines for this machine only.
+${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTypes.join())}${defaults.join('')}${memory}${interactiveTime}${partitions.join('')}${extra}Licenses=${licenses}
+# Lines for this machine only.
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
@@ -131,9 +176,8 @@ ${local ?? `Include ${files.operatorConf}\n`}`;
 export const allowsNamespaces = ({ extra }: SlurmSettings) =>
   !extra.some(line => /^(JobContainerType=(?!.*tmpfs)|PrologFlags=(?!.*(Contain|X11|RunInJob)))/i.test(line));
 
-/** A user's only job comes first (job-submit.ts). Then past use decides, and then age. */
+/** A user's only job comes first, and then jobs with GPUs (submission/defaults.lua). Then past use decides, and then age. */
 const fairShare = {
-  PriorityType: 'priority/multifactor',
   PriorityWeightFairshare: fairShareWeight,
   PriorityWeightAge: 1000,
   PriorityCalcPeriod: 1,
@@ -143,7 +187,7 @@ const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4'
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit|JobFileAppend|PropagateResourceLimitsExcept|EnforcePartLimits|PreemptType|PreemptMode|X11Parameters|PriorityType|Licenses)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
@@ -183,13 +227,27 @@ export function accountingLines(host: string | undefined): string {
   return `AccountingStorageType=accounting_storage/slurmdbd
 AccountingStorageHost=${host}
 AccountingStoragePort=${accountingPort}
-AccountingStorageTRES=gres/gpu,gres/shard
+AccountingStorageTRES=gres/gpu,gres/shard,license/${gpuLicense.name}
 `;
 }
 
-function partitionLines(partition: SlurmPartition, isAccounted: boolean): string {
-  const { name, maxTime, default: isDefault } = partition;
-  const options = { ...(isAccounted && billing), ...partition.options };
+/** Only background jobs give way. Otherwise, two tiers of the lab's own would begin to preempt each other. */
+function preemptionOf({ name }: SlurmPartition, settings: SlurmSettings) {
+  if (name === background) return { PriorityTier: '0', GraceTime: String(graceTimeS) };
+  return hasOwnPreemption(settings) ? {} : { PreemptMode: 'OFF' };
+}
+
+function partitionLines(partition: SlurmPartition, settings: SlurmSettings, isAccounted: boolean): string {
+  const { name, default: isDefault } = partition;
+  const { maxTime, defaultTime } = timeLimitsOf(settings, partition);
+  const ours = {
+    DefaultTime: defaultTime,
+    ...preemptionOf(partition, settings),
+    ...(isAccounted && billing),
+  };
+  const theirs = Object.keys(partition.options).map(key => key.toLowerCase());
+  const kept = Object.entries(ours).filter(([key]) => !theirs.includes(key.toLowerCase()));
+  const options = { ...Object.fromEntries(kept), ...partition.options };
   const set = `nodes_${name}`;
   const nodes = selectsNodes(partition) ? `NodeSet=${set} Feature=${partitionFeature(partition)}\n` : '';
   const words = [

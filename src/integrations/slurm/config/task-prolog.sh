@@ -2,11 +2,41 @@
 # SLURM's TaskProlog, which runs before each task. docs/first-jobs.md lists all that it sets. Every task pays for each program that is
 # started here, so the usual case starts none.
 : "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${login_tmp:?}" "${spool:?}" "${has_plugin:?}"
+: "${scratch_ready:?}" "${modules:?}" "${lmod_init:?}" "${failure_mark:?}" "${missing_folders:?}" "${job_commands?}"
+job_path=:$PATH:
 PATH=/usr/bin:/bin
 if ! $has_plugin && [ -n "$_SLURM_SPANK_OPTION_clusteros_container_image" ]; then
   echo "print error: the SLURM of $SLURMD_NODENAME cannot run containers"
   exit 1
 fi
+# If SLURM cannot enter a job's folder, it goes on in /tmp, which is deleted with all that the job has written there.
+folder=${SLURM_CLUSTEROS_FOLDER:-/tmp}
+missing_mark=.clusteros-missing-folder
+refuse() {
+  why="its folder $folder is missing on $SLURMD_NODENAME, or you cannot enter it"
+  echo "print error: the job cannot start, because $why"
+  echo "print hint: submit it from a folder that all machines share, such as your home folder$1"
+  # For "clusterctl job show". The output may be nowhere.
+  [ -n "$SLURM_STEP_ID" ] || timeout 10 scontrol update JobId="$SLURM_JOB_ID" Comment="$failure_mark$why" >/dev/null 2>&1
+  exit 1
+}
+# shellcheck disable=SC3013 # dash has -ef
+if [ . -ef /tmp ] && ! [ "$folder" -ef /tmp ]; then refuse; fi
+# SLURM may also have created the folder just now, for the job's output. The mark keeps the next jobs from taking that for the real one.
+if [ -z "$SLURM_STEP_ID" ] && { [ -e "$missing_folders/$SLURM_JOB_ID" ] || [ -e "$missing_mark" ]; }; then
+  echo "SLURM has created this folder for the output of a job. Delete this file to let jobs start here." >"$missing_mark"
+  refuse ". To use this one, first delete $missing_mark in it on $SLURMD_NODENAME"
+fi
+echo 'export SLURM_TMPDIR=/tmp'
+# A cp of the user's own stays before ours.
+case $job_path in
+  *:"$job_commands":*) ;;
+  *:/usr/bin:*)
+    job_path=${job_path%%:/usr/bin:*}:$job_commands:/usr/bin:${job_path#*:/usr/bin:}
+    job_path=${job_path#:}
+    [ -z "$job_commands" ] || echo "export PATH=${job_path%:}"
+    ;;
+esac
 # These belong to the login that has submitted the job. Its runtime folder is on another machine, or goes when the user logs out.
 [ "$TMPDIR" != "$scratch/$SLURM_JOB_USER/$login_tmp" ] || echo 'export TMPDIR=/tmp'
 case $XDG_RUNTIME_DIR in /run/user/*) echo 'unset XDG_RUNTIME_DIR' ;; esac
@@ -32,6 +62,28 @@ if [ -n "$device" ]; then
   [ -e /sys/class/infiniband ] || sets "$HOME/ucx.conf" UCX_NET_DEVICES || interface UCX_NET_DEVICES "$UCX_NET_DEVICES"
   echo "export CLUSTEROS_INTERFACE=$device"
 fi
+
+# A login shell has set up Lmod, but "ssh MEMBER sbatch" and workflow engines have not.
+if [ -z "$BASH_ENV" ] && [ -e "$lmod_init" ] && in_script '\<\(module\|ml\) '; then
+  echo "export BASH_ENV=$lmod_init"
+  [ -n "$FPATH" ] || echo 'export FPATH=:'
+  [ -n "$MODULEPATH" ] || echo "export MODULEPATH=$modules"
+fi
+
+# Tasks on several machines that fill one cache of compiled GPU code over NFS find each other's files missing. Steps inherit the choice of
+# the job's first node, whose scratch space may work while this one's does not.
+caches=$scratch/$SLURM_JOB_USER/.cache
+cache() {
+  [ -z "$2" ] || [ "$2" = "$caches/$3" ] || return 0
+  if $has_scratch; then echo "export $1=$caches/$3"; elif [ -n "$2" ]; then echo "unset $1"; fi
+}
+has_scratch=false
+# shellcheck disable=SC3067 # dash has -O
+[ ! -e "$scratch_ready" ] || [ ! -O "$scratch/$SLURM_JOB_USER" ] || has_scratch=true
+[ -n "$TRITON_HOME" ] || cache TRITON_CACHE_DIR "$TRITON_CACHE_DIR" triton
+cache CUDA_CACHE_PATH "$CUDA_CACHE_PATH" cuda
+cache CUPY_CACHE_DIR "$CUPY_CACHE_DIR" cupy
+cache MIOPEN_CUSTOM_CACHE_DIR "$MIOPEN_CUSTOM_CACHE_DIR" miopen
 
 renumber() {
   [ -z "$2" ] || awk -v name="$1" -v own="$2" '/^# numbers / {

@@ -20,8 +20,9 @@ import { action, failure, type Step, waiting } from '../../../reconcile/step.ts'
 import { canKeepAccounts } from '../accounting/accounting.ts';
 import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
+import { jobDefaultsIn } from '../config/job-defaults.ts';
 import { confines, hasNamespaces, operatorLines } from '../config/node-conf.ts';
-import { failoverMs, memoryPerCpuMib, settingsIn, unreadableSettings } from '../config/node-resources.ts';
+import { failoverMs, settingsIn, unreadableSettings } from '../config/node-resources.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
 import { killDaemon, pidOf, slurmctld, startLimitOf } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
@@ -35,7 +36,7 @@ import {
 import { hasKey, missingMungeStep, noKeyText, restartMunged, runsWithKey } from '../machine/munge.ts';
 import { files, folders, mungeKey, service } from '../names.ts';
 import { controllerCandidates, ownNode } from '../plan/candidates.ts';
-import { versionComment } from '../plan/versions.ts';
+import { isCurrentRelease, versionComment } from '../plan/versions.ts';
 import { markFormer, noteTakeover } from '../unsaved-jobs/former-state.ts';
 import { withoutStartLines } from '../unsaved-jobs/guarded-start.ts';
 import type { LeaseLender } from './handover.ts';
@@ -159,7 +160,8 @@ async function confsFor(
   const common = {
     clusterName: view.clusterName,
     controllers: [{ hostName, ip: view.self.ip }],
-    memoryPerCpuMib: memoryPerCpuMib(view),
+    jobDefaults: jobDefaultsIn(view),
+    hasPmix: isCurrentRelease(ownNode(view)),
     contains: view.nodes.some(node => hasNamespaces(view, node)),
     // slurmctld does not need these, but programs read them with "scontrol show config".
     confines: confines(view),

@@ -9,6 +9,7 @@ import { keepNodeConf } from '../config/node-conf.ts';
 import { slurmctld, slurmdbd } from '../daemons/daemons.ts';
 import { reopenRotatedLog } from '../daemons/folders.ts';
 import type { QueueUsers } from '../machine/user-check.ts';
+import { keepSharedFolders } from '../submission/tables.ts';
 import { recordOf } from '../unsaved-jobs/job-records.ts';
 import { repeatedJobs } from '../unsaved-jobs/repeated-jobs.ts';
 import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
@@ -31,6 +32,7 @@ export function controllerMaintenance(parts: {
       warns: 'slurm-upkeep',
       async run(host, view) {
         await keepNodeConf(host, view, true);
+        await keepSharedFolders(host, view);
         await keepNodes(host, view);
       },
     },

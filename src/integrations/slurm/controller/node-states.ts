@@ -10,15 +10,17 @@ import {
   drainMark,
   isDrained,
   isOurDrain,
-  nodesFrom,
+  listNodes,
   type SlurmNode,
   scontrol,
   squeue,
 } from '../commands.ts';
-import { partitionFeature, partitionsOf, selectsNodes, settingsIn } from '../config/node-resources.ts';
-import { keepSites } from '../config/one-site.ts';
+import { partitionFeature, settingsIn } from '../config/node-resources.ts';
+import { partitionsOf, selectsNodes } from '../config/partitions.ts';
 import { nodeJobsMax } from '../limits.ts';
-import { ownReasons } from '../plan/availability.ts';
+import { keepNodeTable } from '../submission/tables.ts';
+import { drainReason } from './drain-reason.ts';
+import { deleteNode, restoreReservations } from './reservations.ts';
 
 /**
  * Updates the nodes and partitions in the local slurmctld to match the cluster view.
@@ -28,21 +30,25 @@ export async function keepNodes(
   host: Host,
   view: Pick<ClusterView, 'nodes' | 'settings'> & Clocks,
 ): Promise<void> {
-  // If slurmctld has no nodes, scontrol exits with 0 or 1, depending on the version.
-  const present = nodesFrom(await scontrol(host, ['--all', '--oneliner', 'show', 'nodes'], /no nodes/i));
+  const present = await listNodes(host);
+  // A reservation that cannot be restored must not keep its node, or the others, from their work.
+  const failure = await restoreReservations(host, view).catch((error: unknown) => error);
   for (const node of present) {
     const member = view.nodes.find(({ name }) => name === node.name);
     if (member) await keepNode(host, node, member, view);
-    else if (node.member !== '') await deleteNode(host, node.name);
+    else if (node.member !== '') await removeNode(host, view, node.name);
   }
   await keepPartitions(host, view, present);
-  await keepSites(host, present);
+  await keepNodeTable(host, present);
+  if (failure) throw failure;
 }
 
 async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: Clocks): Promise<void> {
   const reason = drainReason(member);
   const update = ['update', `nodename=${node.name}`];
-  if (isOurDrain(node) && reason === undefined) await scontrol(host, [...update, 'state=resume']);
+  // Restoring a reservation may have resumed the node already.
+  if (isOurDrain(node) && reason === undefined)
+    await scontrol(host, [...update, 'state=resume'], /invalid node state/i);
   const isOutdated = isOurDrain(node) ? node.reason !== reason : !isDrained(node);
   if (reason !== undefined && isOutdated)
     await scontrol(host, [...update, 'state=drain', `reason=${reason}`]);
@@ -56,22 +62,14 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: C
   for (const { id } of await jobsOn(host, node.name)) await scontrol(host, ['requeue', id], stays);
 }
 
-/**
- * The reason to drain the node in SLURM, or undefined if the node should stay in service. The reasons in the cluster state take precedence, because they
- * stay in place when the machine comes back online.
- */
-function drainReason(member: ViewNode): string | undefined {
-  const { state } = member;
-  const reasons = ownReasons(member);
-  if (reasons !== '') return `${drainMark}${reasons}`;
-  if (state === 'dead') return `${drainMark}the member is dead`;
-  return state === 'left' ? `${drainMark}the agent was stopped` : undefined;
-}
-
-async function deleteNode(host: Host, name: string): Promise<void> {
+async function removeNode(
+  host: Host,
+  view: Pick<ClusterView, 'nodes' | 'wallMs'>,
+  name: string,
+): Promise<void> {
   // Mark the node as down first. slurmctld then requeues the node's jobs, and terminates them if the machine is reachable.
   await scontrol(host, ['update', `nodename=${name}`, 'state=down', `reason=${drainMark}removed`]);
-  await scontrol(host, ['delete', `nodename=${name}`]);
+  await deleteNode(host, view, name);
 }
 
 /**

@@ -1,10 +1,10 @@
-// Keeps the jobs of two kinds of UIDs out of the queue: those of removed users, and those that are not the same person on all members.
+// Keeps some jobs out of the queue: those of removed or expired users, and those of UIDs that are not the same person on all members.
 // SLURM knows a job's owner only by the UID, so such a job would run as somebody else. job_submit.lua reads the list.
 import { confMark, keepFiles } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { type Account, clashOf, isPerson } from '../../../model/accounts.ts';
 import { problemText } from '../../../model/problems/catalogue.ts';
-import { removedUsers, settingsIn } from '../../../model/users.ts';
+import { hasExpired, removedUsers, settingsIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { surveyAccounts } from '../../../reconcile/survey.ts';
@@ -32,7 +32,8 @@ export function submitterWatch(counterparts: Counterparts) {
       name,
       reports.find(each => each.service === 'users')?.settingsVersion,
     ]);
-    const goal = JSON.stringify([view.settings.users?.version, states]);
+    const expired = (settingsIn(view)?.users ?? []).filter(user => hasExpired(user, view.wallMs));
+    const goal = JSON.stringify([view.settings.users?.version, states, expired.length]);
     if (goal === last.goal && view.nowMs - last.atMs < intervalMs) return;
     const uids = () => [
       ...new Set(
@@ -48,6 +49,9 @@ export function submitterWatch(counterparts: Counterparts) {
     const removed = removedUsers(settingsIn(view));
     const lines = [
       ...removed.map(({ uid, name }) => `${uid} ${name} was removed from the cluster`),
+      ...expired.map(
+        ({ uid, name, expires = '' }) => `${uid} ${problemText('account-expired', { name, date: expires })}`,
+      ),
       ...uids().flatMap(uid => {
         const clash = clashOf(survey, uid);
         return clash === undefined ? [] : `${uid} ${problemText('uid-clash', { clash })}`;

@@ -3,7 +3,7 @@ import type { Host } from '../../../host/host.ts';
 import { problemText } from '../../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import type { Allocation, Job, Workload } from '../../../model/workload.ts';
-import { jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
+import { countIn, jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
 
 /** See squeue(1). The job name is the last field, because it can contain any character. */
@@ -94,12 +94,7 @@ export function allocationsFrom(text: string): Allocation[] {
   const lines = text.split('\n').filter(line => line.startsWith('NodeName='));
   return lines.map(line => {
     const number = (key: string) => Number(wordIn(line, key)) || 0;
-    // Example: `gpu:nvidia:2(IDX:0-1)`.
-    const gpusIn = (key: string) =>
-      [...wordIn(line, key).matchAll(/(?:^|,)gpu:(?:[^:,(]+:)?(\d+)/g)].reduce(
-        (sum, [, each]) => sum + Number(each),
-        0,
-      );
+    const gpusIn = (key: string) => countIn(wordIn(line, key), 'gpu');
     const cores = number('CPUAlloc');
     const memoryMib = number('AllocMem');
     const gpus = gpusIn('GresUsed');

@@ -17,7 +17,7 @@ import { mungeKey, partsOf } from '../names.ts';
 import type { ForeignDrain } from '../worker/foreign-drain.ts';
 
 export interface SlurmOptions
-  extends Pick<Context, 'retry' | 'copies' | 'counterparts' | 'record' | 'wallMs'> {
+  extends Pick<Context, 'retry' | 'copies' | 'counterparts' | 'record' | 'wallMs' | 'view'> {
   /** File with the fencing tokens that this node has accepted. Its folder must exist. */
   readonly fencingFile: string;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */

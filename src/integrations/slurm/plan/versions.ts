@@ -28,3 +28,7 @@ function monthOf(release: string): number {
 export function versionComment(node: Pick<ViewNode, 'facts'> | undefined): string {
   return `# For SLURM ${versionOf(node) ?? 'of an unknown version'}.\n`;
 }
+
+/** Whether the member has SLURM 24.11 or later. Older releases lack some of what ClusterOS configures. */
+export const isCurrentRelease = (node: ViewNode | undefined): boolean =>
+  (releaseOf(versionOf(node)) ?? '') >= '24.11';

@@ -1,6 +1,8 @@
 // Says in plain words why a job waits or has ended, and what to change. Pure.
-import { groupOf, type JobFacts } from '../../../model/jobs.ts';
-import { ageText, countText, listed } from '../../../model/text.ts';
+import { groupOf, type JobFacts, type Shortage } from '../../../model/jobs.ts';
+import { ageText, countText, listed, spanText } from '../../../model/text.ts';
+import { background } from '../config/partitions.ts';
+import { failureMark } from '../names.ts';
 import { reasonOf, refusedState, whyRefused } from './reasons.ts';
 
 export interface Explanation {
@@ -9,11 +11,24 @@ export interface Explanation {
   readonly fix: string;
 }
 
+/** What the explanation depends on besides the job. */
+export interface Circumstances {
+  /** Whether SLURM knows when a waiting job may start. */
+  readonly hasEstimate: boolean;
+  /** The longest time limit in the job's partition; Infinity if there is none. */
+  readonly maxTimeMs: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly wallMs: number;
+  readonly hasOwnerExpired: boolean;
+}
+
 const memoryText = (mib: number) => (mib >= 1024 && mib % 1024 === 0 ? `${mib / 1024}G` : `${mib}M`);
 
 function timeText(ms: number): string {
   const minutes = Math.ceil(ms / 60_000);
-  return `${Math.floor(minutes / 60)}:${String(minutes % 60).padStart(2, '0')}:00`;
+  const hours = Math.floor(minutes / 60);
+  const start = hours < 72 ? hours : `${Math.floor(hours / 24)}-${String(hours % 24).padStart(2, '0')}`;
+  return `${start}:${String(minutes % 60).padStart(2, '0')}:00`;
 }
 
 const readOutput = 'The end of its output usually says why.';
@@ -37,7 +52,12 @@ const byExitCode: Readonly<Record<number, Explanation>> = {
   127: { why: 'a command was not found', fix: 'Check its name, and that it is installed on every machine.' },
 };
 
-function failure({ exitCode, signal, outputs }: JobFacts): Explanation {
+function failure({ exitCode, signal, outputs, remark }: JobFacts): Explanation {
+  if (remark.startsWith(failureMark))
+    return {
+      why: `The job could not start, because ${remark.slice(failureMark.length)}.`,
+      fix: 'Submit it from a folder that all machines share, such as your home folder.',
+    };
   if (signal === cannotOpenOutput)
     return {
       why: `The job failed because it could not create ${outputs.join(' or ') || 'its output file'}.`,
@@ -88,8 +108,28 @@ function outOfMemory({ memoryMib, usedMemoryMib, nodes, state }: JobFacts): Expl
   };
 }
 
-function ending(job: JobFacts): Explanation {
-  const { state, timeLimitMs, cancelledBy, user, lostNode, nodes } = job;
+function outOfTime({ timeLimitMs }: JobFacts, { maxTimeMs }: Circumstances): Explanation {
+  if (timeLimitMs === 0)
+    return {
+      why: 'The job was ended because its srun or salloc no longer answered.',
+      fix: 'Use sbatch for work that must outlast your login.',
+    };
+  const why = `The job reached its time limit of ${timeText(timeLimitMs)}.`;
+  if (timeLimitMs >= maxTimeMs)
+    return {
+      why,
+      fix: 'No job can ask for more. Let it save checkpoints, or ask an administrator to raise slurm.maxTime.',
+    };
+  const doubledMs = 2 * timeLimitMs;
+  const moreMs = Math.min(doubledMs, maxTimeMs);
+  return {
+    why,
+    fix: `Submit it again with more, such as --time=${timeText(moreMs)}, or let it save checkpoints.`,
+  };
+}
+
+function ending(job: JobFacts, circumstances: Circumstances): Explanation {
+  const { state, cancelledBy, user, lostNode, nodes } = job;
   // Without cgroups, SLURM only kills the job.
   const isOver = job.signal === 9 && job.usedMemoryMib > job.memoryMib;
   const mayBeMemory = state === 'FAILED' || state === 'COMPLETED';
@@ -103,15 +143,12 @@ function ending(job: JobFacts): Explanation {
     case refusedState:
       return refusal(job);
     case 'TIMEOUT':
-      return timeLimitMs === 0
-        ? {
-            why: 'The job was ended because its srun or salloc no longer answered.',
-            fix: 'Use sbatch for work that must outlast your login.',
-          }
-        : {
-            why: `The job reached its time limit of ${timeText(timeLimitMs)}.`,
-            fix: `Submit it again with more, such as --time=${timeText(2 * timeLimitMs)}, or let it save checkpoints.`,
-          };
+      return outOfTime(job, circumstances);
+    case 'PREEMPTED':
+      return {
+        why: 'The job gave way to another job. It did nothing wrong.',
+        fix: `Submit it again. In the partition ${background}, a job from sbatch starts again automatically, unless it has --no-requeue.`,
+      };
     case 'NODE_FAIL':
     case 'BOOT_FAIL':
       return {
@@ -135,22 +172,61 @@ function ending(job: JobFacts): Explanation {
   }
 }
 
-/** @param hasEstimate whether SLURM knows when a waiting job may start */
-export function explain(job: JobFacts, hasEstimate = false): Explanation {
-  const again =
-    job.lostNode && job.state !== 'NODE_FAIL'
-      ? ` It was started again, because the machine ${job.lostNode} was lost.`
-      : '';
-  const group = groupOf(job.state);
-  if (group === 'running') return { why: `The job is ${job.state.toLowerCase()}.${again}`, fix: '' };
-  const { why, fix } = group === 'waiting' ? reasonOf(job.reason) : ending(job);
-  if (group !== 'waiting') return { why: `${why}${again}`, fix };
-  const unknown =
-    !hasEstimate && /^(Priority|Resources)/.test(job.reason)
-      ? ' SLURM can say when it starts only if the jobs before it have time limits.'
-      : '';
+const amountTexts: Readonly<Record<Shortage['resource'], (amount: number) => string>> = {
+  gpus: amount => countText(amount, 'GPU'),
+  shards: amount => countText(amount, 'shard'),
+  cores: amount => countText(amount, 'core'),
+  memoryMib: amount => `${memoryText(amount)} of memory`,
+};
+
+function shortageText({ resource, needed, free, holders, others }: Shortage, wallMs: number): string {
+  const amountText = amountTexts[resource];
+  const left = free === 0 ? 'none is free' : `no machine has more than ${amountText(free)} free`;
+  const sentences = holders.map(({ id, user, nodes, amount, untilMs }) => {
+    const until =
+      untilMs === 0
+        ? 'without a time limit'
+        : `for at most ${spanText(Math.max(1000, untilMs - wallMs))} more`;
+    return ` Job ${id} of ${user} has ${amountText(amount)} on ${nodes}, ${until}.`;
+  });
+  const rest = others > 0 ? ` ${countText(others, 'other job')} will end later.` : '';
+  return `The job waits for ${amountText(needed)}, and ${left} for it.${sentences.join('')}${rest}`;
+}
+
+function waiting(job: JobFacts, { hasEstimate, hasOwnerExpired, wallMs }: Circumstances): Explanation {
+  if (hasOwnerExpired && job.reason.startsWith('Assoc'))
+    return {
+      why: `The job waits because the account ${job.user} has expired.`,
+      fix: `Ask an administrator to run "clusterctl user set ${job.user} --expires DATE".`,
+    };
+  if (job.shortage) return { why: shortageText(job.shortage, wallMs), fix: reasonOf('Resources').fix };
+  const { why, fix } = reasonOf(job.reason);
+  const isUnknown = !hasEstimate && /^(Priority|Resources)/.test(job.reason);
+  const unknown = isUnknown ? ' SLURM can say when it starts only once it is the next.' : '';
   return {
-    why: `The job waits because ${why}${job.remark && ` (${job.remark})`}.${again.replace('was started', 'will start')}${unknown}`,
+    why: `The job waits because ${why}${job.remark && ` (${job.remark})`}.${unknown}`,
     fix: fix.replaceAll('ID', job.tasks.length > 0 ? job.id.replace(/_.*/, '') : job.id),
   };
+}
+
+/** Only an administrator can raise a job's limit (scontrol(1), TimeLimit). */
+function moreTime({ id, timeLimitMs }: JobFacts, { maxTimeMs }: Circumstances): string {
+  if (timeLimitMs === 0) return '';
+  const most = Number.isFinite(maxTimeMs) ? `, up to ${timeText(maxTimeMs)}` : '';
+  const next = timeLimitMs < maxTimeMs ? ` A new job can ask for more with --time${most}.` : '';
+  return `For more time, ask an administrator to run "scontrol update job=${id} TimeLimit+=1-0", which adds a day.${next}`;
+}
+
+export function explain(job: JobFacts, circumstances: Circumstances): Explanation {
+  const group = groupOf(job.state);
+  const isRestarted = job.lostNode !== '' && job.state !== 'NODE_FAIL';
+  const start = group === 'waiting' ? 'will start' : 'was started';
+  const again = isRestarted ? ` It ${start} again, because the machine ${job.lostNode} was lost.` : '';
+  if (group === 'running')
+    return {
+      why: `The job is ${job.state.toLowerCase()}.${again}`,
+      fix: job.state === 'RUNNING' ? moreTime(job, circumstances) : '',
+    };
+  const { why, fix } = group === 'waiting' ? waiting(job, circumstances) : ending(job, circumstances);
+  return { why: `${why}${again}`, fix };
 }

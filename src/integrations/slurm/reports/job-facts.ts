@@ -4,16 +4,16 @@ import { z } from 'zod';
 import { logEnd } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
-import { runChecked } from '../../../host/run-checked.ts';
 import { groupOf, type JobFacts } from '../../../model/jobs.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import { sendsRecords } from '../accounting/registration.ts';
 import { outputOf } from '../commands.ts';
 import { cancelMark, nameFrom, tasksIn } from '../controller/workload.ts';
-import { failureOf } from '../errors.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
-import { isRefused, refusedState } from './reasons.ts';
+import { ask, mibFrom, resourceIn } from './queries.ts';
+import { isRefused, refusedState, waitsForRoom } from './reasons.ts';
+import { needOf, shortageOf } from './shortage.ts';
 
 /** The name of each field in squeue(1) and in sacct(1). */
 const fields = {
@@ -36,7 +36,7 @@ const fields = {
   usage: ['', 'TRESUsageInTot'],
   cpuTime: ['', 'TotalCPU'],
   adminComment: ['admin_comment', 'AdminComment'],
-  comment: ['Comment', ''],
+  comment: ['Comment', 'Comment'],
   dependency: ['Dependency', ''],
   folder: ['WorkDir', 'WorkDir'],
   stdout: ['STDOUT', 'StdOut'],
@@ -45,23 +45,6 @@ const fields = {
 } as const;
 type Field = keyof typeof fields;
 export type Row = Partial<Record<Field, string>>;
-
-const unknownJob = /Invalid job id/;
-/** A job with thousands of steps. */
-const outputMax = 8 * 2 ** 20;
-
-async function ask(host: Host, [program = '', ...args]: readonly string[], env = {}): Promise<string> {
-  const options = {
-    timeoutMs: slurmQueryTimeoutMs,
-    outputMax,
-    env: { ...env, SLURM_TIME_FORMAT: '%s', SLURM_BITSTR_LEN: '0' },
-  };
-  return await runChecked(host, program, args, {
-    ...options,
-    isHarmless: ({ stderr }) => unknownJob.test(stderr),
-    explain: outcome => failureOf('looking up the job', program, outcome),
-  });
-}
 
 /** Users choose some of the fields, so a random text ends each one. */
 async function rowsOf(host: Host, source: 'squeue' | 'sacct', id: string): Promise<Row[]> {
@@ -118,14 +101,6 @@ function durationMs(text = ''): number {
   return Math.round(
     (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000,
   );
-}
-
-const resourceIn = (list: string | undefined, name: string) =>
-  new RegExp(`(?:^|,)${name}=([^,]*)`).exec(list ?? '')?.[1] ?? '';
-
-function mibFrom(text: string): number {
-  const [, count = 0, unit = ''] = /^([\d.]+)([KMGT]?)$/.exec(text) ?? [];
-  return Math.ceil(Number(count) * 1024 ** (['', 'K', 'M', 'G', 'T'].indexOf(unit) - 2));
 }
 
 /** Replaces the symbols of sbatch(1), "filename pattern". */
@@ -237,6 +212,20 @@ async function exactExitCode(host: Host, id: string): Promise<number | undefined
   return (await read().catch(() => undefined))?.jobs.at(-1)?.exit_code.return_code.number;
 }
 
+/** Until a job starts, SLURM's totals lack the cores and the memory that come with its GPUs. */
+async function waitingFacts(host: Host, id: string, reason: string): Promise<Partial<JobFacts>> {
+  const need = await needOf(host, id);
+  if (!need) return {};
+  const { amounts, nodeCount } = need;
+  const shortage = waitsForRoom(reason) ? await shortageOf(host, need) : undefined;
+  const totals = {
+    gpus: nodeCount * amounts.gpus,
+    cores: nodeCount * amounts.cores,
+    memoryMib: nodeCount * amounts.memoryMib,
+  };
+  return { ...(amounts.gpus > 0 && totals), ...(shortage && { shortage }) };
+}
+
 /** Of an array, describes the first task that has failed, or else the most advanced one. Resolves with null for an unknown job. */
 export async function jobFacts(host: Host, { id }: RequestOf<'slurm.job'>): Promise<JobFacts | null> {
   if (!(await sendsRecords(host))) return await collect(host, id, false);
@@ -277,6 +266,7 @@ async function collect(host: Host, id: string, isRecorded: boolean): Promise<Job
   }));
   return {
     ...facts,
+    ...(facts.state === 'PENDING' && (await waitingFacts(host, task, facts.reason))),
     exitCode: (!queued && facts.exitCode > 0 && (await exactExitCode(host, task))) || facts.exitCode,
     cancelledBy:
       facts.state === 'CANCELLED' ? facts.cancelledBy || (await cancellerOf(host, rawId, recorded)) : '',

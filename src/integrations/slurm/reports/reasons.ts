@@ -23,7 +23,7 @@ const reasons: readonly (readonly [code: RegExp, why: string, fix: string])[] = 
   ],
   [/^Assoc\w*Jobs/, "its owner's limit on jobs is reached", ownLimit],
   [/^Assoc\w*Cpu/, "its owner's limit on cores is reached", ownLimit],
-  [/^Assoc\w*GRES/, "its owner's limit on GPUs is reached", ownLimit],
+  [/^Assoc\w*(GRES|License)/, "its owner's limit on GPUs is reached", ownLimit],
   [/^JobHeldUser/, 'its owner has held it', release],
   [/^JobHeldAdmin/, 'an administrator has held it', 'Ask an administrator to run "scontrol release ID".'],
   [/requeued.*held|^JobHoldMaxRequeue/i, 'it was held after it failed to start', release],
@@ -44,6 +44,10 @@ export function reasonOf(code: string): { readonly why: string; readonly fix: st
     reasons.find(([pattern]) => pattern.test(code)) ?? [];
   return { why, fix };
 }
+
+/** Whether the reason can mean that other jobs have what this one needs. SLURM also reports the last for machines that it holds for another job. */
+export const waitsForRoom = (code: string): boolean =>
+  /^(Resources|Priority|None$|$|Nodes.required)/.test(code);
 
 /** Not a state of SLURM, which keeps a job that it has refused as FAILED, with the signal 1. */
 export const refusedState = 'REFUSED';

@@ -1,5 +1,6 @@
 // The requests behind `clusterctl job show`, `clusterctl top` and the page.
 import type { RequestHandlers } from '../../../reconcile/counterparts.ts';
+import type { Context } from '../../../reconcile/definition.ts';
 import { loadOver, usedHours } from '../accounting/history.ts';
 import { cancelJob, workloadOn } from '../controller/workload.ts';
 import type { GpuUses } from './gpu-use.ts';
@@ -7,11 +8,11 @@ import { jobFacts } from './job-facts.ts';
 import { listJobs } from './job-list.ts';
 import { jobOutput } from './output.ts';
 
-export const reportRequests = (gpuUses: GpuUses, wallMs: () => number): RequestHandlers => ({
+export const reportRequests = (gpuUses: GpuUses, view: Context['view']): RequestHandlers => ({
   'slurm.workload': host => workloadOn(host),
   'slurm.cancelJob': cancelJob,
-  'slurm.hours': usedHours,
-  'slurm.load': (host, period) => loadOver(host, period, wallMs()),
+  'slurm.hours': async (host, period) => usedHours(host, await view(), period),
+  'slurm.load': async (host, period) => loadOver(host, await view(), period),
   'slurm.jobs': listJobs,
   'slurm.job': jobFacts,
   'slurm.jobOutput': jobOutput,

@@ -8,7 +8,7 @@ import { jobIdMax } from '../../../model/limits.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { generate, isOurs } from '../config/generated-files.ts';
 import { files } from '../names.ts';
-import { jobSubmitText } from './job-submit.ts';
+import { jobSubmitText } from '../submission/job-submit.ts';
 import { setAside } from './set-aside.ts';
 
 /**

@@ -11,9 +11,9 @@ import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { jobRecords } from '../commands.ts';
 import { launchesMax, repeatWatchMs } from '../limits.ts';
 import { files } from '../names.ts';
+import { formerIdIn } from '../submission/job-request.ts';
 import { restoredAtS } from './guarded-start.ts';
 import { repeatRecordOf } from './job-records.ts';
-import { formerIdIn } from './job-request.ts';
 
 /** A generous estimate of what slurmd logs for one job. */
 const bytesPerLaunch = 2048;

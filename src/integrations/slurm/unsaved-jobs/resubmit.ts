@@ -10,10 +10,16 @@ import { jobRecords, squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
 import { jobNameLengthMax, offerAttemptsMax, offerTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
+import {
+  formerIdIn,
+  type JobRequest,
+  type NewIds,
+  resubmitBlocker,
+  sbatchOptions,
+} from '../submission/job-request.ts';
+import { requestVariable, restoreMark } from '../submission/job-submit.ts';
 import { startProblem } from './guarded-start.ts';
 import type { RecoveredJob } from './job-records.ts';
-import { formerIdIn, type JobRequest, type NewIds, resubmitBlocker, sbatchOptions } from './job-request.ts';
-import { requestVariable, restoreMark } from './job-submit.ts';
 import { nextSavedId, requestAside, unrecordedFile, unrecordedIds } from './set-aside.ts';
 import { environmentFrom } from './state-files.ts';
 

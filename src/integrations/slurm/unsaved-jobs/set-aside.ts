@@ -8,8 +8,8 @@ import { SerialQueue } from '../../../host/serial.ts';
 import { jobIdMax } from '../../../model/limits.ts';
 import { jobIdGap } from '../limits.ts';
 import { folders } from '../names.ts';
-import { formerIdIn, type JobRequest, jobRequestFrom } from './job-request.ts';
-import { requestVariable } from './job-submit.ts';
+import { formerIdIn, type JobRequest, jobRequestFrom } from '../submission/job-request.ts';
+import { requestVariable } from '../submission/job-submit.ts';
 import { environmentFrom, nextJobIdIn } from './state-files.ts';
 
 /**

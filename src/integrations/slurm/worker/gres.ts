@@ -2,6 +2,7 @@
 import { confMark } from '../../../host/file-text.ts';
 import { numbersIn } from '../../../host/processors.ts';
 import { type Card, typeOf } from '../../gpu/card.ts';
+import type { CardCores } from './card-cores.ts';
 
 export interface GresChoice {
   readonly cards: readonly Card[];
@@ -10,16 +11,23 @@ export interface GresChoice {
   readonly shards: number;
   /** Whether slurmd hides devices from jobs. */
   readonly confines: boolean;
+  /** What is kept free for the offered cards. */
+  readonly cores?: CardCores | undefined;
 }
 
 /** Renders gres.conf. The output is deterministic. */
-export function gresConfText({ cards, offered, shards, confines }: GresChoice): string {
+export function gresConfText({ cards, offered, shards, confines, cores }: GresChoice): string {
   const withheld = confines ? cards.filter(each => each.file !== '' && !offered.includes(each)) : [];
   // Without a flag, SLURM sets the variables of all vendors, and HIP would apply two lists one after the other.
   const [vendor, another] = new Set(offered.map(each => each.vendor));
   const flags = another ? '' : ` Flags=${vendor}_gpu_env`;
+  const range = (at: number) => (cores ? ` Cores=${cores.ranges[at]}` : '');
   const lines = [
-    ...offered.map(each => `Name=gpu Type=${typeOf(each, cards)} File=${each.file}${flags}`),
+    // The number belongs to the node's line. It is here too, so that the agent sees when it has changed.
+    ...(cores ? [`# RestrictedCoresPerGPU=${cores.count}`] : []),
+    ...offered.map(
+      (each, at) => `Name=gpu Type=${typeOf(each, cards)} File=${each.file}${range(at)}${flags}`,
+    ),
     ...(shards > 0 && offered.length > 0 ? [`Name=shard Count=${shards * offered.length}`] : []),
     ...withheld.map(({ file }) => `Name=withheld File=${file}`),
   ];

@@ -3,6 +3,7 @@
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
+import { processorsOf } from '../../../host/processors.ts';
 import { scratchOf } from '../../../host/scratch.ts';
 import type { Share } from '../../../model/division.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
@@ -17,9 +18,12 @@ import { type Card, memoryFeatures, whyWithheld } from '../../gpu/card.ts';
 import { gpusOf } from '../../gpu/inventory.ts';
 import type { SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
+import { jobDefaultsIn } from '../config/job-defaults.ts';
 import { confines } from '../config/node-conf.ts';
 import { featuresOf, settingsIn, siteFeatures } from '../config/node-resources.ts';
 import { files, gresTypes } from '../names.ts';
+import { isCurrentRelease } from '../plan/versions.ts';
+import { cardCores } from './card-cores.ts';
 import { comparable, type GresLine, gresConfText, gresLines, gresText } from './gres.ts';
 
 export interface Offer {
@@ -27,6 +31,8 @@ export interface Offer {
   readonly share: Share | undefined;
   /** Number of processors, counted from the last, that jobs do not get. */
   readonly reservedCores: number;
+  /** Physical cores for each card, which jobs without a GPU do not get. */
+  readonly coresPerCard: number;
   /** For `sbatch --tmp`. */
   readonly scratchMib: number;
   /** Sorted. */
@@ -51,9 +57,12 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   const free = working.filter(({ outsider }) => outsider === undefined);
   const present = await textOrEmpty(host, files.gresConf);
   const isOperators = present !== '' && !isOurs(present);
+  // Jobs with shards could not use the cores of the cards.
+  const keepsCores = !isOperators && shards === 0;
+  const cores = keepsCores && share ? await coresForCards(host, view, own, share, free.length) : undefined;
   const gresConf = isOperators
     ? present
-    : gresConfText({ cards, offered: free, shards, confines: confines(view) });
+    : gresConfText({ cards, offered: free, shards, confines: confines(view), cores });
   const all = isOperators
     ? await operatorsLines(host, view, gresConf, working)
     : gresLines(gresConf, own.name);
@@ -65,6 +74,7 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   return {
     share,
     reservedCores: share ? Math.max(0, (own.facts.cores ?? 0) - share.cores) : 0,
+    coresPerCard: cores?.count ?? 0,
     scratchMib: own.capabilities.includes('logins') ? await scratchMibOn(host, view) : 0,
     features: [
       ...new Set([
@@ -80,6 +90,14 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
     gres: gresText(lines),
     gresConf,
   };
+}
+
+async function coresForCards(host: Host, view: ClusterView, own: ViewNode, share: Share, cards: number) {
+  const { perGpu } = jobDefaultsIn(view);
+  // These parameters can change what slurmd takes for a socket.
+  const hasOwnSockets = settingsIn(view).extra.some(line => /^SlurmdParameters=.*_as_socket/i.test(line));
+  if (!perGpu || cards === 0 || hasOwnSockets || !isCurrentRelease(own)) return undefined;
+  return cardCores({ ...(await processorsOf(host)), cpus: share.cores }, cards, perGpu.cpus);
 }
 
 /** The logins controller reports why there is none. */
@@ -120,11 +138,13 @@ async function operatorsLines(
 }
 
 /** The node's line of slurm.conf(5), for `slurmd --conf`. */
-export function nodeLine({ share, reservedCores, scratchMib, features, gres }: Offer): readonly string[] {
+export function nodeLine(offer: Offer): readonly string[] {
+  const { share, reservedCores, coresPerCard, scratchMib, features, gres } = offer;
   const first = share?.cores ?? 0;
   return [
     ...(share ? [`RealMemory=${share.memoryMib}`] : []),
     ...(reservedCores === 0 ? [] : [`CpuSpecList=${first}-${first + reservedCores - 1}`]),
+    ...(coresPerCard === 0 ? [] : [`RestrictedCoresPerGPU=${coresPerCard}`]),
     ...(scratchMib === 0 ? [] : [`TmpDisk=${scratchMib}`]),
     ...(features.length === 0 ? [] : [`Feature=${features.join(',')}`]),
     ...(gres === '' ? [] : [`Gres=${gres}`]),

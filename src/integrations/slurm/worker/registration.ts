@@ -3,19 +3,24 @@
 import type { Host } from '../../../host/host.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
-import { ServiceError } from '../../../model/service-error.ts';
+import { ServiceError, unexpected } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { action, type Step, waiting } from '../../../reconcile/step.ts';
 import { commentOf, isDrained, isOurDrain, nodesFrom, type SlurmNode, scontrol } from '../commands.ts';
 import { registerAgain } from '../controller/ended-jobs.ts';
+import { reservationsOn } from '../controller/reservation-list.ts';
 import { deathOf, pidOf, slurmd, stopDaemon } from '../daemons/daemons.ts';
 import { registrationPollMs, registrationTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
-import { ownNode } from '../plan/candidates.ts';
+import { controllerNode, ownNode } from '../plan/candidates.ts';
 import { duplicateJobReason, restartDuplicateJobs } from './duplicate-jobs.ts';
 import { changeOf, type Offer } from './offer.ts';
 import { gresAtStart } from './reboot.ts';
+
+/** The controller runs a few commands for each reservation, and one for each of its jobs. */
+const deletionTimeoutMs = 60_000;
 
 /** States in which a node runs jobs or accepts new ones (sinfo(1), NODE STATE CODES). */
 const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$/;
@@ -31,6 +36,7 @@ export async function missingRegistrationStep(
   host: Host,
   view: ClusterView,
   offer: Offer,
+  counterparts: Counterparts,
   onNode: (node: SlurmNode, change: ReturnType<typeof changeOf>) => Promise<void>,
 ): Promise<Step | undefined> {
   const { id, name, ip } = view.self;
@@ -51,7 +57,7 @@ export async function missingRegistrationStep(
   if (!isBusy && !isHeld && (change !== 'none' || stateOf(node) === 'invalid_reg')) {
     const again = step(`register ${name} again with other resources`, async () => {
       // SLURM cannot change the memory, the cores or the generic resources of an existing node.
-      await scontrol(host, ['delete', `nodename=${name}`]);
+      await deleteOwnNode(host, view, counterparts);
       await stopDaemon(host, slurmd);
     });
     const place = `${files.gresConf} and "scontrol show node ${name}"`;
@@ -80,6 +86,18 @@ export async function missingRegistrationStep(
     });
   if (!usable.test(state)) return awaitUse;
   return drains ? waiting('registered', `waiting for the controller to drain ${name}`) : undefined;
+}
+
+/** Only the controller can take the node out of its reservations, and put it back. @throws ServiceError */
+async function deleteOwnNode(host: Host, view: ClusterView, counterparts: Counterparts): Promise<void> {
+  const { name } = view.self;
+  const controller = controllerNode(view);
+  const isReserved = (await reservationsOn(host)).some(({ nodes }) => nodes.includes(name));
+  if (!isReserved || !controller) return void (await scontrol(host, ['delete', `nodename=${name}`]));
+  await host.writeFile(files.workerReserved, '', { mode: 0o600, isVolatile: true });
+  const problem = await counterparts.ask(controller, 'slurm.deleteNode', { node: name }, deletionTimeoutMs);
+  if (problem !== null)
+    throw unexpected(`cannot take ${name} out of its reservations: ${problem ?? 'no answer'}`);
 }
 
 /** Waits until the controller can use the node. @throws ServiceError with the reason if the controller cannot use the node */

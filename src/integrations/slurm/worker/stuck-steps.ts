@@ -3,10 +3,11 @@
 import type { Host } from '../../../host/host.ts';
 import { pgrep } from '../../../host/pgrep.ts';
 import { type SlurmNode, scontrol, squeue } from '../commands.ts';
+import { killWaitS } from '../limits.ts';
 import { killPrograms } from './job-cgroups.ts';
 
-/** SLURM kills a job's programs after 10 s (KillWait). */
-const graceMs = 30_000;
+/** SLURM kills a job's programs after this time, unless the lab gives them more. */
+const graceMs = killWaitS * 1000;
 /** An epilog may take two minutes, and slurmctld needs up to 160 s to repeat a request that got lost. */
 const reportAfterMs = 300_000;
 

@@ -13,7 +13,7 @@ import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import type { Ledger } from '../../../reconcile/ledger.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
-import { drainMark, type SlurmNode } from '../commands.ts';
+import { registeringReason, type SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines, nodeConfText } from '../config/node-conf.ts';
 import { keepOriginals } from '../config/originals.ts';
@@ -33,7 +33,7 @@ import { hasKey, missingMungeStep, mungeAnswers, noKeyText, runsWithKey } from '
 import { controllerPort, files, folders, mungeKey } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
 import { controllerNode, isControllerReady, ownNode, uidProblem } from '../plan/candidates.ts';
-import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
+import { accepts, isCurrentRelease, releaseOf, versionOf } from '../plan/versions.ts';
 import { hasLostScope, resetFailedScope } from './job-cgroups.ts';
 import { type changeOf, nodeLine, type Offer, offerOf } from './offer.ts';
 import { giveUpJobs, markRun } from './reboot.ts';
@@ -101,7 +101,7 @@ export async function missingWorkerStep(
     return { ...start, limit: startLimitOf(slurmd, JSON.stringify(offer)) };
   }
 
-  return missingRegistrationStep(host, view, offer, async (node, change) => {
+  return missingRegistrationStep(host, view, offer, counterparts, async (node, change) => {
     onNode(node, change);
     if (change !== 'shrinks' && offer.share) await ledger.hold(host, offer.share);
   });
@@ -145,13 +145,10 @@ async function startWorker(host: Host, view: ClusterView, offer: Offer): Promise
   await markRun(host, offer.gresConf);
   await host.ensureFolder(folders.spool, { mode: 0o755 });
   await protectFolders(host);
-  // A drained member must not get a job in the moment after it has registered again. SLURM 22.05 would drop the reason.
-  const startsDrained =
-    ownReasons(ownNode(view)) !== '' && (releaseOf(versionOf(ownNode(view))) ?? '') >= '24.11';
-  const shape = [
-    ...nodeLine(offer),
-    ...(startsDrained ? [`State=DRAIN Reason="${drainMark}registering"`] : []),
-  ];
+  // A drained or reserved member must not get a job in the moment after it has registered again. SLURM 22.05 would drop the reason.
+  const isReserved = (await host.readFile(files.workerReserved)) !== undefined;
+  const startsDrained = (isReserved || ownReasons(ownNode(view)) !== '') && isCurrentRelease(ownNode(view));
+  const shape = [...nodeLine(offer), ...(startsDrained ? [`State=DRAIN Reason="${registeringReason}"`] : [])];
   const conf = shape.length === 0 ? [] : ['--conf', shape.join(' ')];
   if (confines(view)) await resetFailedScope(host);
   const command = ['slurmd', '-D', '-Z', '-N', name, ...conf] as const;
@@ -160,4 +157,5 @@ async function startWorker(host: Host, view: ClusterView, offer: Offer): Promise
   const guarded = ['env', `LD_PRELOAD=${files.reserveGuard}`, ...command] as const;
   // Only a slurmd that confines jobs moves them out of its own control group.
   await startDaemon(host, slurmd, isGuarded ? guarded : command, confines(view));
+  if (isReserved) await host.removeFile(files.workerReserved);
 }

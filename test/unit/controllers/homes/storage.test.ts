@@ -26,7 +26,12 @@ const viewWith = (home: object, users: object = people) =>
 test('the folders follow from the settings alone, and none is in /home', () => {
   assert.deepEqual(
     wantedFolders(viewWith({ storage: 'replicated' })).map(({ path, id }) => `${path} ${id}`),
-    ['/cluster/home/ada 20000', '/cluster/projects/vision 20002', '/cluster/.health 65534'],
+    [
+      '/cluster/home/ada 20000',
+      '/cluster/projects/vision 20002',
+      '/cluster/.health 65534',
+      '/cluster/modules 0',
+    ],
   );
 });
 

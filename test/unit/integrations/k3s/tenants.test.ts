@@ -8,7 +8,7 @@ import { Namespaces } from '../../../../src/integrations/k3s/tenants/namespaces.
 import { quotaOf } from '../../../../src/integrations/k3s/tenants/quotas.ts';
 import { hasUserNamespaces } from '../../../../src/integrations/k3s/versions.ts';
 import { kernelRemark, podShape, stateOf } from '../../../../src/integrations/k3s/workload.ts';
-import { tenantsIn } from '../../../../src/model/namespaces.ts';
+import { currentTenantsIn, tenantsIn } from '../../../../src/model/namespaces.ts';
 import { viewWith } from './samples.ts';
 
 const viewOf = (users: object, storage = 'replicated') => ({
@@ -33,6 +33,23 @@ test('a namespace has the name of its owner, unless that is invalid, reserved or
       'bob-20007',
     ],
   );
+});
+
+test('an expired user loses her namespace and her projects', () => {
+  const view = viewOf({
+    users: [
+      { name: 'ada', uid: 20_000, expires: '2027-09-30' },
+      { name: 'bob', uid: 20_001 },
+    ],
+    groups: [{ name: 'vision', gid: 20_002 }],
+    projects: [{ name: 'vision', members: ['ada', 'bob'] }],
+  });
+  const rows = (time: string) =>
+    currentTenantsIn({ ...view, wallMs: Date.parse(time) }).map(
+      ({ name, members }) => `${name} ${members.length}`,
+    );
+  assert.deepEqual(rows('2027-09-29T23:59:59Z'), ['ada 1', 'bob 1', 'vision 2']);
+  assert.deepEqual(rows('2027-09-30T00:00:00Z'), ['bob 1', 'vision 1']);
 });
 
 test('a user can mount only a shared home, and only her own projects', () => {

@@ -85,6 +85,7 @@ export class Bench {
         counterparts: this.#counterparts,
         wallMs: () => this.wallMs,
         record: async () => true,
+        view: async () => this.view(this.nodes.find(each => each.id === id) as Node),
       }),
     );
   }

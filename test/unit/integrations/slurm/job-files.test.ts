@@ -15,7 +15,7 @@ test('the network contains all members', () => {
 });
 
 test('a task uses the network of the members, unless its environment selects another one', () => {
-  const all = jobFiles(['100.64.0.1', '100.127.3.9'], 'tailscale0', false);
+  const all = jobFiles({ ips: ['100.64.0.1', '100.127.3.9'], device: 'tailscale0', confines: false });
   const prolog = all.find(({ path }) => path.endsWith('task-prolog'));
   assert.ok(prolog);
   const run = (env: NodeJS.ProcessEnv) => spawnSync('sh', ['-c', prolog.text], { env, encoding: 'utf8' });
@@ -27,7 +27,10 @@ test('a task uses the network of the members, unless its environment selects ano
     TP_SOCKET_IFNAME: 'eth1',
   };
   const own = run({ OMPI_MCA_btl_tcp_if_exclude: 'lo', ...chosen });
-  assert.deepEqual([own.stdout, own.stderr, own.status], ['export CLUSTEROS_INTERFACE=tailscale0\n', '', 0]);
+  assert.deepEqual(
+    [own.stdout, own.stderr, own.status],
+    ['export SLURM_TMPDIR=/tmp\nexport CLUSTEROS_INTERFACE=tailscale0\n', '', 0],
+  );
   const inherited = run({ ...chosen, CLUSTEROS_INTERFACE: 'eth1' });
   assert.match(
     inherited.stdout,
@@ -41,7 +44,7 @@ test("a user's own file of settings outranks the network of the members", () => 
   mkdirSync(join(home.path, '.openmpi'));
   writeFileSync(join(home.path, '.openmpi/mca-params.conf'), 'btl_tcp_if_exclude = lo\n');
   writeFileSync(join(home.path, '.nccl.conf'), 'NCCL_SOCKET_IFNAME=eth1\n');
-  const prolog = jobFiles(['100.64.0.1'], 'tailscale0', false).find(({ path }) =>
+  const prolog = jobFiles({ ips: ['100.64.0.1'], device: 'tailscale0', confines: false }).find(({ path }) =>
     path.endsWith('task-prolog'),
   );
   const { stdout } = spawnSync('sh', ['-c', prolog?.text ?? ''], {

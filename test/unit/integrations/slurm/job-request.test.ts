@@ -7,7 +7,7 @@ import {
   remapDependency,
   resubmitBlocker,
   sbatchOptions,
-} from '../../../../src/integrations/slurm/unsaved-jobs/job-request.ts';
+} from '../../../../src/integrations/slurm/submission/job-request.ts';
 import { exportFileText } from '../../../../src/integrations/slurm/unsaved-jobs/resubmit.ts';
 import { environmentFrom, nextJobIdIn } from '../../../../src/integrations/slurm/unsaved-jobs/state-files.ts';
 import { environmentBytes, jobStateBytes } from './state-files.ts';

@@ -1,7 +1,7 @@
 // Fuzzes job_submit.lua in the real Lua. test/faults/health/crowding.test.ts tries its limits in the real slurmctld.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { jobSubmitText, textBytesMax } from '../../../../src/integrations/slurm/unsaved-jobs/job-submit.ts';
+import { jobSubmitText, textBytesMax } from '../../../../src/integrations/slurm/submission/job-submit.ts';
 import { missingFor } from '../../../harness/lab/requirements.ts';
 import { testUnless } from '../../../harness/test-unless.ts';
 
@@ -16,7 +16,10 @@ for (const seed of [1, 2])
       timeout: 240_000,
     });
     const { expected, changed, accepted, refused, longest, steps, error } = JSON.parse(output);
-    assert.equal(expected, '0 2000000 nil; 0 nil nil; 0 nil [site1|site2]; 0 2000000 nil');
+    assert.equal(
+      expected,
+      '0 4000000 nil nil; 0 nil nil nil; 0 nil [site1|site2] nil; 0 2000000 nil milligpu:250; 0 4000000 nil nil',
+    );
     assert.deepEqual({ changed, error }, { changed: 0, error: '' });
     assert.ok(accepted > 100 && refused > 100, output);
     assert.ok(longest <= Math.max(...Object.values(textBytesMax)), output);

@@ -19,8 +19,10 @@ const job = {
   resources: 'billing=1,cpu=2,mem=8G,node=2',
 };
 
+const usual = { hasEstimate: false, maxTimeMs: 30 * 86_400_000, wallMs: 0, hasOwnerExpired: false };
+
 function explained(queued: Row | undefined, ...recorded: readonly Row[]): string {
-  const { why, fix } = explain({ ...factsFrom(queued, recorded, [], ['atlas', 'borea']), tasks: [] });
+  const { why, fix } = explain({ ...factsFrom(queued, recorded, [], ['atlas', 'borea']), tasks: [] }, usual);
   return `${why} ${fix}`;
 }
 
@@ -136,15 +138,37 @@ async function withRecords(
 test('the plots get the mean use and queue of each period', async t => {
   const records = [
     '500|600|1150|1|billing=9,cpu=4,gres/gpu=2,mem=1G',
-    '1100|1250|Unknown|2|cpu=2',
+    '1100|1250|Unknown|2|cpu=2,gres/shard=2',
     '1200|Unknown|Unknown|3_[1-9:2,20%4]||PENDING',
     '1050|None|1100|4||CANCELLED',
   ];
-  assert.deepEqual(await withRecords(t, 'accounting/load.sh', ['1300', '100', '3'], records), [
+  assert.deepEqual(await withRecords(t, 'accounting/load.sh', ['1300', '100', '3', '4'], records), [
     '4.00 2.00 0.50',
     '2.00 1.00 1.00',
-    '1.00 0.00 6.50',
+    '1.00 0.25 6.50',
   ]);
+});
+
+test('a shard counts as its part of a card in GPU hours', async t => {
+  const records = [
+    'ada|3600|atlas|cpu=2,gres/gpu=2',
+    'ada|3600|atlas|cpu=1,gres/shard=2',
+    'bob|7200|gone|cpu=1,gres/shard=1',
+    'eve|0|None assigned|',
+  ];
+  const lines = await withRecords(t, 'accounting/hours.sh', ['86400', 'atlas=8,borea=2', '2'], records);
+  assert.deepEqual(lines.sort(), ['ada 3 2.25', 'bob 2 1']);
+});
+
+test('a job at its time limit is not told to ask for more than it can get', () => {
+  assert.match(
+    explained(undefined, { ...job, state: 'TIMEOUT', limit: '20-00:00:00' }),
+    /--time=30-00:00:00/,
+  );
+  assert.match(
+    explained(undefined, { ...job, state: 'TIMEOUT', limit: '30-00:00:00' }),
+    /No job can ask for more/,
+  );
 });
 
 test('a large array does not push other finished jobs out of the list', async t => {
@@ -176,11 +200,11 @@ test('a job that SLURM has refused says so, and what it asked for', () => {
   const facts = { ...factsFrom(row, [], [], []), tasks: [] };
   assert.equal(facts.state, 'REFUSED');
   assert.match(
-    explain(facts).why,
+    explain(facts, usual).why,
     /refused the job.*no machine has what it asks for\. It asked for 1 core and 9000G of memory/,
   );
   assert.match(explained(row), /failed with signal 1/);
   const recorded = { ...factsFrom(undefined, [{ ...row, reason: 'None' }], [], []), tasks: [] };
-  assert.match(explain(recorded).why, /refused the job.*no machine has what it asks for, or a limit/);
+  assert.match(explain(recorded, usual).why, /refused the job.*no machine has what it asks for, or a limit/);
   assert.equal(factsFrom({ ...row, ended: '900' }, [], [], []).state, 'FAILED');
 });

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { featuresOf, memoryPerCpuMib } from '../../../../src/integrations/slurm/config/node-resources.ts';
+import { jobDefaultsIn } from '../../../../src/integrations/slurm/config/job-defaults.ts';
+import { featuresOf } from '../../../../src/integrations/slurm/config/node-resources.ts';
 import { ownKeyIn, slurmConfText } from '../../../../src/integrations/slurm/config/slurm-conf.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { faultOf, reportText } from '../../../../src/model/report.ts';
@@ -29,7 +30,7 @@ const confOf = (settings: SlurmSettings) =>
     clusterName: 'lab',
     controllers: [],
     settings,
-    memoryPerCpuMib: 640,
+    jobDefaults: { memoryPerCpuMib: 640 },
     local: 'KillWait=7\n',
   });
 
@@ -43,8 +44,12 @@ test('missing settings get their default values', () => {
   };
   assert.deepEqual(accepted(settings), {
     ...settings,
+    defaultTime: '7-00:00:00',
+    interactiveTime: '12:00:00',
+    maxTime: '30-00:00:00',
+    coresPerGpu: 0,
     partitions: [
-      { ...main, tags: {}, maxTime: 'infinite', options: {} },
+      { ...main, tags: {}, options: {} },
       { default: false, ...fast },
     ],
     accounting: { enabled: false, keepMonths: 24 },
@@ -95,7 +100,7 @@ test('numbers are accepted where text is expected, and a value with "=" is quote
   const settings = accepted({ partitions: [{ ...main, maxTime: 60, tags: { rack: 3 }, options }] });
   assert.match(
     confOf(settings),
-    /MaxTime=60 State=UP PriorityTier=10 TRESBillingWeights="CPU=1\.0,Mem=0\.25G"\n/,
+    /MaxTime=60 State=UP DefaultTime=60 PreemptMode=OFF PriorityTier=10 TRESBillingWeights="CPU=1\.0,Mem=0\.25G"\n/,
   );
   assert.deepEqual(settings.partitions[0]?.tags, { rack: '3' });
 });
@@ -120,7 +125,7 @@ test('a partition with tags becomes a node set with its own feature, which the m
   const text = confOf(settings);
   assert.match(
     text,
-    /^DefMemPerCPU=640\nPartitionName=main Nodes=ALL Default=YES MaxTime=infinite State=UP\nNodeSet=nodes_fast Feature=partition_fast\nPartitionName=fast Nodes=nodes_fast Default=NO MaxTime=2-00:00:00 State=UP PriorityTier=10\n/m,
+    /^DefMemPerCPU=640\n.*\nPartitionName=main Nodes=ALL Default=YES MaxTime=30-00:00:00 State=UP .*\nNodeSet=nodes_fast Feature=partition_fast\nPartitionName=fast Nodes=nodes_fast Default=NO MaxTime=2-00:00:00 State=UP .* PriorityTier=10\n/m,
   );
   assert.match(text, /KillWait=7\n$/);
   const gpus = [{ vendor: 'nvidia', model: 'NVIDIA A100', count: 1, lacksDriver: false }];
@@ -144,7 +149,9 @@ test("the partition gpu has the default one's limits, unless the lab has its own
       hasGpus: true,
     }).match(/^PartitionName=gpu .*/gm);
   const main = { name: 'main', default: true, maxTime: '60', tags: { use: 'all' } };
-  assert.deepEqual(linesOf(main), ['PartitionName=gpu Nodes=nodes_gpu Default=NO MaxTime=60 State=UP']);
+  assert.deepEqual(linesOf(main), [
+    'PartitionName=gpu Nodes=nodes_gpu Default=NO MaxTime=60 State=UP DefaultTime=60 PreemptMode=OFF',
+  ]);
   assert.deepEqual(linesOf(main, { name: 'gpu' }), [
     'PartitionName=gpu Nodes=ALL Default=NO MaxTime=infinite State=UP',
   ]);
@@ -170,7 +177,7 @@ test('a job that requests no memory gets the smallest memory per CPU of all work
   const assignments = [{ service: 'slurm', role: 'worker', node: 'a', token: 1 }];
   const of = (machines: readonly Facts[], settings = {}) => {
     const nodes = machines.map((facts, at) => ({ id: 'ab'[at], facts, capabilities: [], tags: {} }));
-    return memoryPerCpuMib({ assignments, nodes, settings } as never);
+    return jobDefaultsIn({ assignments, nodes, settings } as never).memoryPerCpuMib;
   };
   const large = { memoryMib: 64000, cores: 8 };
   assert.equal(of([large]), 1024, 'at most the default');

@@ -14,6 +14,7 @@ export interface User {
   'maxGpus'?: (number);
   'quota'?: (string);
   'renumberIn'?: readonly (string)[];
+  'expires'?: (string);
   '_uid'?: "uid";
   '_home'?: "home";
   '_shell'?: "shell";
@@ -22,6 +23,7 @@ export interface User {
   '_maxCores'?: "maxCores";
   '_maxGpus'?: "maxGpus";
   '_quota'?: "quota";
+  '_expires'?: "expires";
 }
 
 export interface User__Output {
@@ -37,6 +39,7 @@ export interface User__Output {
   'maxGpus'?: (number);
   'quota'?: (string);
   'renumberIn': (string)[];
+  'expires'?: (string);
   '_uid'?: "uid";
   '_home'?: "home";
   '_shell'?: "shell";
@@ -45,4 +48,5 @@ export interface User__Output {
   '_maxCores'?: "maxCores";
   '_maxGpus'?: "maxGpus";
   '_quota'?: "quota";
+  '_expires'?: "expires";
 }

@@ -1,11 +1,12 @@
-// Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
-// has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
-// job. It also refuses what SLURM's own limits miss, lets a user's only job go first, keeps a job within one site, and warns about mail or output that nobody would get.
+// Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua), from the scripts in this folder. An error in one of
+// them never causes a job to be rejected or delayed.
 import { readScript } from '../../../host/scripts.ts';
+import { folderVariable } from '../../../model/containers.ts';
 import { anySite } from '../config/node-resources.ts';
+import { background } from '../config/partitions.ts';
 import { accountingLines } from '../config/slurm-conf.ts';
 import { arraySizeMax, fairShareWeight, requestBytesMax, requestsMax, userMibMax } from '../limits.ts';
-import { files, folders, newcomerPrefix } from '../names.ts';
+import { files, folders, gpuLicense, newcomerPrefix } from '../names.ts';
 import { requestFields } from './job-request.ts';
 
 /**
@@ -18,6 +19,13 @@ export const requestVariable = 'CLUSTEROS_REQUEST';
  */
 export const restoreMark = 'restore\n';
 
+/** Each returns a table. A later one can use the earlier ones by these names. */
+const modules = {
+  common: readScript(new URL('./common.lua', import.meta.url)),
+  advice: readScript(new URL('./advice.lua', import.meta.url)),
+  defaults: readScript(new URL('./defaults.lua', import.meta.url)),
+  one_site: readScript(new URL('./one-site.lua', import.meta.url)),
+};
 const script = readScript(new URL('./job-submit.lua', import.meta.url));
 
 const each = (fields: string, bytes: number) => fields.split(/\s+/).map(field => [field, bytes] as const);
@@ -45,7 +53,15 @@ const config = {
   mail_program: files.mailProgram,
   namespace_conf: files.namespaceConf,
   refused_users: files.refusedUsers,
-  sites: files.sites,
+  node_table: files.nodeTable,
+  shared_folders: files.sharedFolders,
+  user_caps: files.userCaps,
+  qos_names: files.qosNames,
+  background,
+  gpu_license: gpuLicense,
+  folder_variable: folderVariable,
+  // Scripts load their modules early.
+  script_start_bytes: 16_384,
   any_site: anySite,
   slots: requestsMax,
   // SLURM 22.05 passes no other options. Options inside the batch script are saved with that script.
@@ -81,5 +97,8 @@ function luaOf(value: string | number | object): string {
 /** The text of job_submit.lua. */
 export function jobSubmitText(): string {
   const lines = Object.entries(config).map(([name, value]) => `  ${name} = ${luaOf(value)},\n`);
-  return `-- Written by ClusterOS; changes here do not last.\nlocal config = {\n${lines.join('')}}\n${script}`;
+  const loaded = Object.entries(modules).map(
+    ([name, text]) => `local ${name} = (function()\n${text}end)()\n`,
+  );
+  return `-- Written by ClusterOS; changes here do not last.\nlocal config = {\n${lines.join('')}}\n${loaded.join('')}${script}`;
 }
