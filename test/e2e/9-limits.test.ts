@@ -62,7 +62,7 @@ ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cp .ssh/id_ed25519.pub .ssh/a
 for name in ada eve; do clusterctl user add $name --ssh-key .ssh/authorized_keys; done`);
   await waitForHealthy(host);
   const script = `cat /proc/self/cgroup; ${takeAllCores}; while echo tick; do sleep 1; done`;
-  bystander = await submit('ada', '--mem=50M --gpus=1 --output=ticks', script);
+  bystander = await submit('ada', '--mem=50M --gpus=1 --cpus-per-task=1 --output=ticks', script);
   assert.match(
     await untilOutput(host, 'cat ~ada/ticks', /^tick/m),
     /slurmstepd\.scope\/job_.*\n.*list:\s0\n/,

@@ -125,6 +125,8 @@ step('a job that can never start is refused, and learns what exists here', async
     ['-p batch', /no partition "batch" here.*background, gpu, main/],
     ['--gres=gpu:h100:9', /node-a: 16 cores .*gpu:p400:1, gpu:a6000:1\n.*node-b: .*gpu:t4:3\n/],
     ['-c 12', /node-b: 24 cores \(6 with each GPU, 6 for any job\)/],
+    ['-N1 --gpus=5', /gpu:t4:3/],
+    ['--gpus=1 --mem-per-gpu=400G', /M of memory/],
     ['-N 4', /node-c: 4 cores/],
     ['--mem=1T', /M of memory/],
     ['--time=3-0', /longest time limit here is 2 days/],
@@ -134,6 +136,25 @@ step('a job that can never start is refused, and learns what exists here', async
   ] as const)
     assert.match(await refusal(`sbatch ${options} --wrap true`), text);
 });
+
+step(
+  'a job that can run gets no warning, and --mem-per-cpu does not multiply with the cores of its GPU',
+  async () => {
+    for (const options of [
+      '--exclusive -N1 -n 20',
+      '--overcommit -n 100',
+      '--gpus=5',
+      '-N1 -n 10 --gres=gpu:1',
+    ])
+      assert.equal(await ada(`sbatch --hold --time=5 ${options} --wrap true 2>&1 >/dev/null`), '', options);
+    await ada(
+      'sbatch --hold --time-min=1-12 --wrap true; sbatch --hold --partition=main,background --wrap true; scancel --me',
+    );
+    const given = (memory: string) =>
+      ada(`srun -w node-b --gres=gpu:1 --mem-per-cpu=${memory} printenv SLURM_CPUS_ON_NODE`);
+    assert.deepEqual([await given('100M'), await given('500M'), await given('4G')], ['6\n', '3\n', '1\n']);
+  },
+);
 
 step('one cap holds for everybody, unless a user has her own, and not in the background', async () => {
   await configure('.slurm.maxGpusPerUser = 1');
@@ -219,6 +240,7 @@ step('shards and whole cards count towards one cap, and towards GPU hours', asyn
   const whole = await submit('--gres=gpu:1');
   await untilReason(whole, /AssocGrpLicense/);
   assert.match(await ada(`clusterctl job show ${whole}`), /limit on GPUs is reached/);
+  assert.match(await refusal(`scontrol update job=${whole} Licenses=`), /cannot change here/);
   await root('clusterctl user add eve --ssh-key key.pub');
   await as('eve', 'srun --gres=shard:2 sleep 10');
   await untilOutput(

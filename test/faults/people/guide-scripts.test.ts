@@ -66,6 +66,14 @@ step('a module is found in a clean environment, without a login shell, and by sh
   const wrapped = `sbatch -Q -W -o wrapped --wrap 'module load aligner && aligner'; cat wrapped; rm wrapped`;
   assert.equal(await people.ssh('ada', people.a, wrapped), 'aligned\n');
   assert.equal(await ada(wrapped), 'aligned\n');
+  assert.equal(await ada(wrapped.replace('module load', 'ml')), 'aligned\n');
+  await ada(
+    `echo 'module load aligner' >setup; printf '#!/bin/bash -eu\\n. ./setup\\naligner\\n' >sourcing.sh`,
+  );
+  assert.equal(
+    await people.ssh('ada', people.a, 'sbatch -Q -W -o sourced sourcing.sh; cat sourced'),
+    'aligned\n',
+  );
 });
 
 step('PyTorch continues from its checkpoint, and the log has both attempts', async () => {
@@ -102,6 +110,7 @@ step('a job whose folder is missing fails and says why, wherever its output goes
     await fails(`cd /scratch/ada/quiet; ${srun} -w node-b pwd`),
     /its folder \/scratch\/ada\/quiet is missing/,
   );
+  assert.match(await ada('cd /tmp; srun -i none touch result'), /what the job writes in \/tmp will be lost/);
   const inScript = `sbatch -Q -W -N2 -w node-a,node-b -o /dev/null --wrap 'cd $SLURM_TMPDIR; mkdir own; cd own; srun true'`;
   await fails(inScript);
   assert.equal(

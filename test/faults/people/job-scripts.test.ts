@@ -96,9 +96,12 @@ step('a job and a login get no variable that the table in first-jobs.md lacks', 
   ]).split('\n');
   const names = await ada(`sbatch -Q -W --gpus=1 -o names --wrap 'srun env'; cut -d= -f1 names`);
   const ordinary =
-    /^(SLURM|SRUN|SSH|XDG|LANG|LC_|CUDA_VISIBLE|\w+_plm_slurm_|(I_MPI_)?HYDRA_|(_|ENVIRONMENT|HOME|HOSTNAME|LOGNAME|MAIL|MOTD_SHOWN|PATH|PWD|SHELL|SHLVL|USER)?$)/;
+    /^(SLURM|SRUN|PMIX_|OMPI_MCA_orte_precondition|SSH|XDG|LANG|LC_|CUDA_VISIBLE|\w+_plm_slurm_|(I_MPI_)?HYDRA_|(_|ENVIRONMENT|HOME|HOSTNAME|LOGNAME|MAIL|MOTD_SHOWN|PATH|PWD|SHELL|SHLVL|USER)?$)/;
+  const ofLmod = /^(LMOD_|MODULE|(FPATH|MANPATH)$)/;
   assert.deepEqual(
-    names.split('\n').filter(name => !ordinary.test(name) && !documented.includes(name)),
+    names
+      .split('\n')
+      .filter(name => !ordinary.test(name) && !ofLmod.test(name) && !documented.includes(name)),
     [],
   );
 });

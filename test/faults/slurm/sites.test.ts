@@ -37,7 +37,7 @@ step('the members find the two sites', async t => {
 step('a job on several nodes stays within one site', async () => {
   await control(a, 'member', 'tag', 'node-a', 'rack=1');
   await control(a, 'member', 'tag', 'node-b', 'rack=1');
-  await untilOutput(a, 'sinfo -h -N -o %f | grep -c rack_1', /2/);
+  await untilOutput(a, 'sinfo -h -N -p main -o %f | grep -c rack_1', /2/);
   await untilOutput(a, 'sbatch --test-only -N5 --wrap true 2>&1', /no site is large enough/);
   for (const options of [
     '-N2',
@@ -90,6 +90,6 @@ step('a restart of the agents changes no site', async () => {
 step('the tag overrules the distance', async () => {
   await control(a, 'member', 'tag', 'node-a', 'site=lab');
   await control(a, 'member', 'tag', 'node-b', 'site=lab');
-  await untilOutput(a, 'sinfo -h -N -o %f | grep -c site1', /5/);
+  await untilOutput(a, 'sinfo -h -N -p main -o %f | grep -c site1', /5/);
   assert.doesNotMatch(await control(a, 'status'), /site2/);
 });

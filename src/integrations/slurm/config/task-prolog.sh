@@ -64,8 +64,9 @@ if [ -n "$device" ]; then
 fi
 
 # A login shell has set up Lmod, but "ssh MEMBER sbatch" and workflow engines have not.
-if [ -z "$BASH_ENV" ] && [ -e "$lmod_init" ] && in_script '\<\(module\|ml\) '; then
+if [ -z "$BASH_ENV$SLURM_STEP_ID" ] && [ -e "$lmod_init" ]; then
   echo "export BASH_ENV=$lmod_init"
+  # Lmod's script reads it, which would end a job script that begins with "#!/bin/bash -u".
   [ -n "$FPATH" ] || echo 'export FPATH=:'
   [ -n "$MODULEPATH" ] || echo "export MODULEPATH=$modules"
 fi

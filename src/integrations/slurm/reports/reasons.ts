@@ -27,6 +27,7 @@ const reasons: readonly (readonly [code: RegExp, why: string, fix: string])[] = 
   [/^JobHeldUser/, 'its owner has held it', release],
   [/^JobHeldAdmin/, 'an administrator has held it', 'Ask an administrator to run "scontrol release ID".'],
   [/requeued.*held|^JobHoldMaxRequeue/i, 'it was held after it failed to start', release],
+  [/May be reserved/, 'its machines are held for a job that comes first, or for a reservation', smaller],
   [
     /^ReqNodeNotAvail|^Nodes.required|^NodeDown/,
     'the machines that it needs are down, drained or reserved',

@@ -49,9 +49,9 @@ local function warn_about_folder(job)
   if output:sub(1, 1) ~= "/" then output = folder .. "/" .. output end
   if common.is_batch(job) and is_in_job_tmp(output) then
     say("warning: the output will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder")
-  elseif common.is_batch(job) and is_in_job_tmp(folder) then
+  elseif is_in_job_tmp(folder) then
     say("warning: what the job writes in %s will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder", folder)
-  elseif job.user_id ~= 0 and not is_in_job_tmp(folder) and is_local(folder) and may_run_elsewhere(job) then
+  elseif job.user_id ~= 0 and is_local(folder) and may_run_elsewhere(job) then
     say("warning: %s is not shared. On another machine, the job fails if the folder is missing, and otherwise leaves its files there", folder)
   end
 end

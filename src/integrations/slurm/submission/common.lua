@@ -91,22 +91,29 @@ function common.needs_of(job, partitions)
   local shards_per_task = amount_in(job.tres_per_task, "shard")
   local nodes_for_tasks = node_tasks > 1 and math.ceil(tasks / node_tasks) or 1
   local nodes = math.max(given(job.min_nodes) or 1, nodes_for_tasks)
+  -- With --overcommit, the job needs fewer cores than it has tasks.
+  local cores = given(job.min_cpus) or tasks * task_cores
+  local gpus = math.max(gpus_per_job, gpus_per_task * tasks, math.max(gpus_per_node, gpus_per_socket) * nodes)
+  local is_one_node = job.max_nodes == 1
+  local node_gpus = is_one_node and gpus or math.max(gpus_per_node, gpus_per_socket, gpus_per_task * node_tasks, math.min(1, gpus_per_job))
+  local node_cores = is_one_node and cores or math.min(cores, math.max(task_cores * node_tasks, given(job.pn_min_cpus, slurm.NO_VAL16) or 1))
   return {
+    is_exclusive = job.shared == 0,
     partition = common.partition_of(job, partitions),
     features = job.features or "",
     excluded = "," .. (job.exc_nodes or "") .. ",",
     task_cores = math.max(1, task_cores),
     core_memory = given(job.min_mem_per_cpu) or 0,
-    node_cores = math.max(1, task_cores * node_tasks, given(job.pn_min_cpus, slurm.NO_VAL16) or 1),
-    node_gpus = math.max(gpus_per_node, gpus_per_socket, gpus_per_task * node_tasks, math.min(1, gpus_per_job)),
+    node_cores = math.max(1, node_cores),
+    node_gpus = node_gpus,
     node_shards = math.max(shards_per_node, shards_per_task),
-    node_memory = given(job.min_mem_per_node) or 0,
+    node_memory = given(job.min_mem_per_node) or node_gpus * amount_in(job.mem_per_tres, "gpu"),
     node_scratch = given(job.pn_min_tmp_disk) or 0,
     gpu_type = node_type or task_type or job_type,
     tasks = tasks,
     nodes = nodes,
-    cores = math.max(given(job.min_cpus) or 1, tasks * task_cores),
-    gpus = math.max(gpus_per_job, gpus_per_task * tasks, math.max(gpus_per_node, gpus_per_socket) * nodes),
+    cores = cores,
+    gpus = gpus,
     shards = math.max(shards_per_task * tasks, shards_per_node * nodes),
   }
 end
@@ -147,7 +154,8 @@ end
 
 -- The cores of a node that the job could use: whole tasks, each with its memory. Those of a card go only with that card.
 local function usable_cores(node, need)
-  local cores = node.cores - node.card_cores * math.max(0, node.gpus - need.gpus)
+  local other_cards = need.is_exclusive and 0 or math.max(0, node.gpus - need.gpus)
+  local cores = node.cores - node.card_cores * other_cards
   if need.core_memory > 0 then cores = math.min(cores, node.memory / need.core_memory) end
   return cores - cores % need.task_cores
 end
@@ -173,6 +181,15 @@ function common.fits(nodes, need)
     end
   end
   return offer.nodes >= need.nodes and offer.cores >= need.cores and offer.gpus >= need.gpus
+end
+
+-- The fewest shards into which a node divides a card. Nil unless the accounting counts shards (gpuLicense in names.ts).
+function common.shards_per_card()
+  local fewest = math.huge
+  for _, node in ipairs(common.nodes()) do
+    if node.shards > 0 and node.gpus > 0 then fewest = math.min(fewest, node.shards / node.gpus) end
+  end
+  return fewest < math.huge and common.has_own_accounting() and fewest or nil
 end
 
 return common

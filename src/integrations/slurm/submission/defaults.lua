@@ -23,10 +23,34 @@ local function limit_time(job, partitions)
     local interactive = tonumber(content(config.controller_conf):match("\n# InteractiveMinutes=(%d+)")) or math.huge
     local minutes = math.min(most, math.max(interactive, common.given(job.time_min) or 0))
     if minutes < math.huge then job.time_limit = minutes end
+  elseif (common.given(job.time_min) or 0) > default then
+    job.time_limit = job.time_min
   elseif default < math.huge and not job.cron_job then
     local range = most < math.huge and ", up to " .. common.minutes_text(most) or ""
     say("the job has the default time limit of %s. Set another with --time%s", common.minutes_text(default), range)
   end
+end
+
+-- SLURM refuses several partitions if one has an association of its own (accounting/fair-share.ts).
+local function leave_background(job)
+  local others, wants_background = {}, false
+  for name in (job.partition or ""):gmatch("[^,]+") do
+    if name == config.background then wants_background = true else others[#others + 1] = name end
+  end
+  if not wants_background or #others == 0 or not common.has_own_accounting() then return end
+  job.partition = table.concat(others, ",")
+  say("%s cannot be combined with another partition, so the job uses only %s", config.background, job.partition)
+end
+
+-- --mem-per-cpu would apply to all cores that come with the GPUs, which the job has not asked for. It gets only as many as fit into their memory.
+local function fit_cores_to_memory(job, partitions)
+  local has_chosen_cores = common.given(job.cpus_per_task, slurm.NO_VAL16) or common.is_set(job.cpus_per_tres)
+  local need = common.needs_of(job, partitions)
+  if has_chosen_cores or need.gpus == 0 or need.core_memory == 0 then return end
+  local cores, memory = tonumber(common.setting("defcpupergpu") or ""), tonumber(common.setting("defmempergpu") or "")
+  if not cores or not memory or cores * need.core_memory <= memory then return end
+  local tasks = math.max(need.tasks, need.nodes * (common.given(job.ntasks_per_node, slurm.NO_VAL16) or 1))
+  job.cpus_per_task = math.max(1, math.floor(need.gpus * memory / need.core_memory / tasks))
 end
 
 -- A script from another cluster names an account there. SLURM falls back to her own only while it enforces no limits.
@@ -72,11 +96,8 @@ end
 
 -- Makes a user's shards and whole cards count towards one cap (gpuLicense in names.ts). A shard is worth the most that it is on any node.
 local function count_cards(job, partitions)
-  local shards_per_card = math.huge
-  for _, node in ipairs(common.nodes()) do
-    if node.shards > 0 and node.gpus > 0 then shards_per_card = math.min(shards_per_card, node.shards / node.gpus) end
-  end
-  if shards_per_card == math.huge or not common.has_own_accounting() then return end
+  local shards_per_card = common.shards_per_card()
+  if not shards_per_card then return end
   local license = config.gpu_license
   local need = common.needs_of(job, partitions)
   local count = need.gpus * license.perCard + need.shards * math.floor(license.perCard / shards_per_card)
@@ -95,13 +116,22 @@ local function note_folder(job)
   if common.is_batch(job) and job.work_dir then job.environment[config.folder_variable] = job.work_dir end
 end
 
-local posix_shell = "#!/bin/sh\n"
+local module_verbs = ",load,add,try-load,purge,use,unload,swap,switch,restore,reset,"
+
+local function loads_modules(script)
+  for line in script:gmatch("[^\n]+") do
+    local code = " " .. line:match("^[^#]*")
+    for verb in code:gmatch("[%s;&(]module +([%l-]+)") do
+      if common.has_any(module_verbs, verb) then return true end
+    end
+    if code:find("^%s+ml ") then return true end
+  end
+end
 
 -- On most clusters, /bin/sh is bash. Debian's has no `module`, and "sbatch --wrap" always asks for it.
 local function use_bash_for_modules(job)
   local start = (job.script or ""):sub(1, config.script_start_bytes)
-  local loads_modules = start:find("[%s;&(]module%s+%l")
-  if start:sub(1, #posix_shell) == posix_shell and loads_modules then job.script = "#!/bin/bash\n" .. job.script:sub(#posix_shell + 1) end
+  if start:find("^#!/bin/sh%s") and loads_modules(start) then job.script = "#!/bin/bash" .. job.script:sub(#"#!/bin/sh" + 1) end
 end
 
-return { limit_time, use_known_account, prefer, count_cards, note_folder, use_bash_for_modules }
+return { leave_background, limit_time, fit_cores_to_memory, use_known_account, prefer, count_cards, note_folder, use_bash_for_modules }

@@ -194,6 +194,12 @@ function slurm_job_submit(job, partitions)
   return slurm.SUCCESS
 end
 
-function slurm_job_modify(change)
-  return refusal_by({ oversized }, change) or slurm.SUCCESS
+-- The license that counts a job's cards is set only at its submission (defaults.lua).
+local function changes_cards(change)
+  local is_changed = change.licenses or change.tres_per_node or change.tres_per_job or change.tres_per_task or change.tres_per_socket
+  if is_changed and common.shards_per_card() then return "a job's GPUs, shards and licenses cannot change here: cancel it, and submit it again" end
+end
+
+function slurm_job_modify(change, _, _, uid)
+  return refusal_by(uid == 0 and { oversized } or { oversized, changes_cards }, change) or slurm.SUCCESS
 end
