@@ -68,7 +68,10 @@ export function withGrants(
     // useradd begins its ranges at 100000.
     ...reserved.filter(id => id >= idsPerContainer).map(id => `${placeholder}:${id}:1`),
   ];
-  return lines.map(line => `${line}\n`).join('');
+  // useradd appends its line after ours. Rewriting the file for that would race with the next useradd, and lose its line.
+  const present = text.split('\n').filter(line => line !== '');
+  const differsOnlyInOrder = present.toSorted().join('\n') === lines.toSorted().join('\n');
+  return differsOnlyInOrder ? text : lines.map(line => `${line}\n`).join('');
 }
 
 /** Somebody else whom the owner of a range could act as. */

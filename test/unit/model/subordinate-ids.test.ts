@@ -42,6 +42,8 @@ test("the machine's own lines stay, an adopted account keeps its range, and leav
   const text = withGrants(own, users, owners);
   assert.equal(text, `${own}vic:2046820352:65536\nclusteros-reserved:261098:1\n`);
   assert.equal(withGrants(text, users, owners), text);
+  const afterUseradd = `${text}guest:261099:65536\n`;
+  assert.equal(withGrants(afterUseradd, users, owners), afterUseradd);
   assert.equal(withGrants(text, [], []), own);
 });
 
