@@ -25,7 +25,7 @@ let [a, b, c] = [] as unknown as [Host, Host, Host];
 after(() => lab?.stop());
 
 const untilGres = (host: Host, gres: string) =>
-  untilOutput(a, `sinfo -h -n ${host.name} -o '%G %T'`, new RegExp(`^${gres} idle`));
+  untilOutput(a, `sinfo -h -n ${host.name} -o '%G %T' | sed 's/(S:[0-9-]*)//g'`, new RegExp(`^${gres} idle`));
 const given = async (options: string) =>
   (
     await atHome(

@@ -91,7 +91,7 @@ step('a waiting job says why, and when it may start', async () => {
   const first = await submit('-t 30 --gres=gpu:1', 'sleep 600');
   await untilShown(
     await submit('-t 5 --gres=gpu:1', 'true'),
-    /waits because not enough .* are free\.\nIt may start in (29|30)m/,
+    new RegExp(`waits for 1 GPU.* Job ${first} of ada has 1 GPU .*\\nIt may start in (29|30)m`),
   );
   await untilShown(
     await submit(`-d afterok:${first}`, 'true'),
