@@ -178,6 +178,9 @@ export type Accounting = z.infer<typeof accounting>;
 
 export const defaultSettings = slurmShape.parse({});
 /** With this line in `extra`, there is no fair share. */
+/** The partition whose jobs use what is idle, give way to all others, and count against no cap. */
+export const background = 'background';
+
 export const fifoLine = 'PriorityType=priority/basic';
 
 /** Parses `value`. Returns the settings with defaults filled in, or the reason why they are invalid. */

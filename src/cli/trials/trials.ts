@@ -8,6 +8,7 @@ import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { readScript } from '../../host/scripts.ts';
 import { isShared } from '../../model/folders.ts';
 import { nfsPort, probeFolder, serviceIp } from '../../model/home.ts';
+import { background } from '../../model/slurm.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { runLocal } from '../local-program.ts';
 import { plain } from '../shell.ts';
@@ -71,7 +72,9 @@ export class Trials {
     const lines = listed.split('\n').map(line => line.split(' '));
     const nodes = members.map(member => {
       const own = lines.filter(([name]) => name === member.name);
-      const [, partition = '', gres = ''] = own.find(([, its]) => its?.endsWith('*')) ?? own[0] ?? [];
+      const inDefault = own.find(([, its]) => its?.endsWith('*'));
+      const inAnother = own.find(([, its]) => its !== background);
+      const [, partition = '', gres = ''] = inDefault ?? inAnother ?? own[0] ?? [];
       const gpus = [...gres.matchAll(/\b(gpu(?::[^:,(]+)?):\d/g)].map(([, kind = '']) => kind);
       return { member, partition: partition.replace('*', ''), gpus };
     });

@@ -50,7 +50,7 @@ step('one line on each machine, and one user add, give a lab', async t => {
 
 step('all run our SLURM, each has a feature for its release, and only one database runs', async () => {
   const { a, site } = world;
-  const features = await asRoot(a, "sinfo -hN -o '%N %f %v' | sed -E 's/ .*(os_[^, ]*).* / \\1 /'");
+  const features = await asRoot(a, "sinfo -hN -p main -o '%N %f %v' | sed -E 's/ .*(os_[^, ]*).* / \\1 /'");
   assert.match(
     features,
     /^node-a os_debian_12 24\.11\S+\nnode-b os_debian_13 24\.11\S+\nnode-c os_ubuntu_26.04 24\.11\S+\n$/,
@@ -110,7 +110,7 @@ step('a member is renamed with its tags, after its job has ended', async () => {
   await guide.follow('systemctl restart node-agent', shellOn(c, '/root'));
   await waitForHealthy(a);
   assert.equal(await ssh(a, 'srun --mem=10 -C site_north printenv SLURMD_NODENAME </dev/null'), 'gpu-1\n');
-  assert.equal(await asRoot(a, 'sinfo -hN -o %N'), 'gpu-1\nnode-a\nnode-b\n');
+  assert.equal(await asRoot(a, 'sinfo -hN -p main -o %N'), 'gpu-1\nnode-a\nnode-b\n');
 });
 
 step('each release reads a file, and Debian 12 restores it', async () => {

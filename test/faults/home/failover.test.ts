@@ -60,7 +60,7 @@ step(
     const { server, standby, client } = await rolesIn(lab);
     const writer = await SyncedWriter.start(client, 'cut');
     // Both jobs share the only processor.
-    await asRoot(client, 'scontrol update PartitionName=$(sinfo -h -o %R | head -n 1) OverSubscribe=FORCE:2');
+    await asRoot(client, 'scontrol update PartitionName=main OverSubscribe=FORCE:2');
     const loop =
       'for n in {1..40}; do echo $n | dd of=count oflag=append conv=notrunc,fsync status=none; sleep 1; done';
     await atHome(

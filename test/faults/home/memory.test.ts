@@ -31,7 +31,7 @@ step('a job on the server writes twice its memory, while another job fills the m
   const hold = (mib: number | string) =>
     `python3 -c "import time; held = b'x' * (${mib} << 20); print('full', flush=True); time.sleep(${timeoutMs / 1000})"`;
   // Both jobs share the only processor.
-  await asRoot(a, 'scontrol update PartitionName=$(sinfo -h -o %R | head -n 1) OverSubscribe=FORCE:2');
+  await asRoot(a, 'scontrol update PartitionName=main OverSubscribe=FORCE:2');
   await atHome(
     a,
     `sbatch -w node-a --mem=${forJobsMib - 100} -o filler <<'END'\n#!/bin/sh\n${hold(forJobsMib - 130)}\nEND`,

@@ -41,7 +41,7 @@ step('the standby is away while the server writes and dies, and does not serve w
 step(`for ${minutes} minutes, the agent, status and root's login respond, and jobs wait`, async () => {
   const agent = () => exec(c, 'systemctl show --property=MainPID node-agent');
   const [before, confirmed] = [await agent(), job.confirmed];
-  await untilOutput(c, "sinfo -h -N -o '%N %T' | xargs", /node-b drained.* node-c draining/);
+  await untilOutput(c, "sinfo -h -N -p main -o '%N %T' | xargs", /node-b drained.* node-c draining/);
   await asRoot(c, "runuser -u ada -- sbatch -D /cluster/home/ada --mem=10 --wrap 'echo late >late'");
   for (let minute = 0; minute < minutes; minute++) {
     await sleep(60_000);

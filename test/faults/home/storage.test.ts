@@ -53,7 +53,7 @@ test('local files move into the shared folders once the jobs have ended, and no 
   await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
   const moved = asRoot(a, 'clusterctl home set /lustre/lab --yes --timeout 8m');
   await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
-  await untilOutput(a, 'sinfo -hN -o %T | grep -c drain', /^3$/m);
+  await untilOutput(a, 'sinfo -hN -p main -o %T | grep -c drain', /^3$/m);
   await atHome(a, "sbatch --mem=10 -o /dev/null --wrap 'cat thesis.tex >queued'");
   await exec(c, 'touch /var/tmp/go');
   await moved;

@@ -1,10 +1,7 @@
 // Lists the partitions that slurmctld has: those of the lab, and the two that ClusterOS adds. Pure.
-import { minutesOf, type Partition, type SlurmSettings } from '../../../model/slurm.ts';
+import { background, minutesOf, type Partition, type SlurmSettings } from '../../../model/slurm.ts';
 
 export type SlurmPartition = Partition & { readonly needsGpu?: true };
-
-/** Its jobs use what is idle, give way to all others, and count against no cap. */
-export const background = 'background';
 
 /**
  * Adds `background`, and `gpu`, which job scripts from other clusters ask for, unless the lab has its own. Both have the machines and the

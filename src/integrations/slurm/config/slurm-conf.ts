@@ -3,7 +3,7 @@
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../../host/file-text.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
-import { minutesOf, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
+import { background, minutesOf, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
 import {
   arraySizeMax,
   fairShareWeight,
@@ -25,7 +25,7 @@ import {
 } from '../names.ts';
 import type { JobDefaults } from './job-defaults.ts';
 import { partitionFeature } from './node-resources.ts';
-import { background, partitionsOf, type SlurmPartition, selectsNodes, timeLimitsOf } from './partitions.ts';
+import { partitionsOf, type SlurmPartition, selectsNodes, timeLimitsOf } from './partitions.ts';
 
 export interface SlurmConf {
   /** Name of the cluster. SLURM allows up to 40 characters: lower-case letters, digits, `-` and `_` (slurm.conf(5)). */

@@ -1,10 +1,10 @@
 // Tells the script of a background job that it must give way. At the start of GraceTime, SLURM signals only a job's steps (slurm.conf(5)),
 // so a script without srun would learn of it when the two minutes are over.
 import type { Host } from '../../../host/host.ts';
+import { background } from '../../../model/slurm.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import { maintain, readyReport } from '../../../reconcile/reconciler.ts';
 import { outputOf, squeue } from '../commands.ts';
-import { background } from '../config/partitions.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { service } from '../names.ts';
 import { controllerAssignment, isControllerReady } from '../plan/candidates.ts';

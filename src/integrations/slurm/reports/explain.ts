@@ -1,7 +1,7 @@
 // Says in plain words why a job waits or has ended, and what to change. Pure.
 import { groupOf, type JobFacts, type Shortage } from '../../../model/jobs.ts';
+import { background } from '../../../model/slurm.ts';
 import { ageText, countText, listed, spanText } from '../../../model/text.ts';
-import { background } from '../config/partitions.ts';
 import { failureMark } from '../names.ts';
 import { reasonOf, refusedState, whyRefused } from './reasons.ts';
 

@@ -2,8 +2,8 @@
 // them never causes a job to be rejected or delayed.
 import { readScript } from '../../../host/scripts.ts';
 import { folderVariable } from '../../../model/containers.ts';
+import { background } from '../../../model/slurm.ts';
 import { anySite } from '../config/node-resources.ts';
-import { background } from '../config/partitions.ts';
 import { accountingLines } from '../config/slurm-conf.ts';
 import { arraySizeMax, fairShareWeight, requestBytesMax, requestsMax, userMibMax } from '../limits.ts';
 import { files, folders, gpuLicense, newcomerPrefix } from '../names.ts';
