@@ -77,4 +77,4 @@ export const atHome = (host: Host, script: string) =>
 
 /** sbatch prints this note to standard error for each job without --time. faults/gpu/fair-part.test.ts checks it. */
 export const withoutTimeNote = (text: string) =>
-  text.replace(/^sbatch: the job has the default time limit .*\n/gm, '');
+  text.replace(/^sbatch: (\d+: )?the job has the default time limit .*\n/gm, '');
