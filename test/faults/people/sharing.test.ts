@@ -58,7 +58,8 @@ test('a truncated key is refused, and a name with a dot gets its key from PuTTY 
 test("a user's one job starts before the rest of another user's 5,000 tasks", async () => {
   await untilOutput(people.a, 'sshare -a', /bob\.b/);
   const array = (await ada("sbatch --parsable --array=1-5000 -o /dev/null --wrap 'sleep 600'")).trim();
-  await untilOutput(people.a, 'sinfo -h -o %C', /^\d+\/0\//);
+  // The one idle core is kept for the card.
+  await untilOutput(people.a, 'sinfo -h -o %C', /^\d+\/1\//);
   await bob("sbatch -o /dev/null --wrap 'sleep 600'");
   await ada(`scancel ${array}_1`);
   await untilOutput(people.a, 'squeue -h -t R -o %u', /bob\.b/);
@@ -138,7 +139,10 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
     JSON.stringify(first),
   );
   assert.equal(first.homeBytes, null, 'only replicated folders know their sizes');
-  assert.match(await ada('sacct -XnP -o alloctres | grep gpu'), /billing=17,/);
+  // One core, one GPU, and the card's part of the memory, of which 4 GiB cost as much as a core.
+  const allocated = await ada('sacct -XnP --units=M -o alloctres | grep gpu');
+  const memoryMiB = Number(/mem=([\d.]+)M/.exec(allocated)?.[1]);
+  assert.match(allocated, new RegExp(`billing=${17 + Math.floor(memoryMiB / 4096)},`));
   assert.match(await ada('sudo -n whoami; groups'), /^root\n.*vision/);
   await exec(a, 'clusterctl user set ada --no-sudo --max-jobs 1');
   assert.equal((await people.login('ada', a, 'sudo -n true')).exitCode, 1);
