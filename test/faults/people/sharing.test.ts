@@ -201,7 +201,7 @@ test('a job runs under an account that the lab has given its user, and otherwise
     /^grant$/m,
   );
   assert.equal(await accountOf(bob), 'grant\n');
-  assert.equal(await accountOf(ada), 'clusteros\n');
+  assert.match(await accountOf(ada), /^srun: you have no account "grant" here.*\nclusteros\n$/);
 });
 
 test('the lab can change how many jobs a user may have', async () => {

@@ -153,7 +153,7 @@ test("the partition gpu has the default one's limits, unless the lab has its own
     'PartitionName=gpu Nodes=nodes_gpu Default=NO MaxTime=60 State=UP DefaultTime=60 PreemptMode=OFF',
   ]);
   assert.deepEqual(linesOf(main, { name: 'gpu' }), [
-    'PartitionName=gpu Nodes=ALL Default=NO MaxTime=infinite State=UP',
+    'PartitionName=gpu Nodes=ALL Default=NO MaxTime=30-00:00:00 State=UP DefaultTime=7-00:00:00 PreemptMode=OFF',
   ]);
   const isIn = (use: string, offersGpus: boolean) =>
     featuresOf({ facts: {}, tags: { use } }, accepted({ partitions: [main] }), offersGpus).includes(
