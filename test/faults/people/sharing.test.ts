@@ -130,7 +130,7 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
 test('usage counts GPUs, and user set changes shares, limits, groups and sudo', async t => {
   const { a } = people;
   const early = (
-    await bob('sbatch --parsable --account=elsewhere --begin=now+1hour -o /dev/null --wrap true')
+    await bob('sbatch --parsable --account=elsewhere --begin=now+1hour -o /dev/null --wrap true 2>/dev/null')
   ).trim();
   t.diagnostic(await guide.follow('Share the cluster fairly', shellOn(a, '/root')));
   const [first] = JSON.parse(await bob('clusterctl user usage -o json'));
