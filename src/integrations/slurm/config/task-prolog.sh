@@ -23,8 +23,15 @@ refuse() {
 # shellcheck disable=SC3013 # dash has -ef
 if [ . -ef /tmp ] && ! [ "$folder" -ef /tmp ]; then refuse; fi
 # SLURM may also have created the folder just now, for the job's output. The mark keeps the next jobs from taking that for the real one.
-if [ -z "$SLURM_STEP_ID" ] && { [ -e "$missing_folders/$SLURM_JOB_ID" ] || [ -e "$missing_mark" ]; }; then
-  echo "SLURM has created this folder for the output of a job. Delete this file to let jobs start here." >"$missing_mark"
+# In a folder that others can write, their file of that name must neither stop the job nor, as a link, lead the write elsewhere.
+# shellcheck disable=SC3067 # dash has -O
+has_own_mark() { [ ! -L "$missing_mark" ] && [ -O "$missing_mark" ]; }
+was_missing() { [ -e "$missing_folders/$SLURM_JOB_ID" ] || has_own_mark; }
+if [ -z "$SLURM_STEP_ID" ] && was_missing; then
+  has_own_mark || (
+    set -o noclobber
+    echo "SLURM has created this folder for the output of a job. Delete this file to let jobs start here." >"$missing_mark"
+  )
   refuse ". To use this one, first delete $missing_mark in it on $SLURMD_NODENAME"
 fi
 echo 'export SLURM_TMPDIR=/tmp'

@@ -1,7 +1,7 @@
 // Tests the scripts that SLURM runs on each machine, in a real shell.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -53,4 +53,20 @@ test("a user's own file of settings outranks the network of the members", () => 
   });
   assert.match(stdout, /GLOO_SOCKET_IFNAME/);
   assert.doesNotMatch(stdout, /OMPI|NCCL/);
+});
+
+test("a link in place of the mark of a missing folder neither stops a job nor overwrites its owner's file", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'project-'));
+  const [mark, thesis] = [join(folder.path, '.clusteros-missing-folder'), join(folder.path, 'thesis')];
+  const all = jobFiles({ ips: ['100.64.0.1'], device: 'tailscale0', confines: true });
+  const prolog = all.find(({ path }) => path.endsWith('task-prolog'));
+  assert.ok(prolog);
+  const start = () => spawnSync('sh', ['-c', prolog.text], { cwd: folder.path, env: { SLURM_JOB_ID: '1' } });
+  writeFileSync(thesis, 'only copy');
+  symlinkSync(thesis, mark);
+  assert.equal(start().status, 0);
+  assert.equal(readFileSync(thesis, 'utf8'), 'only copy');
+  rmSync(mark);
+  writeFileSync(mark, '');
+  assert.equal(start().status, 1);
 });
