@@ -55,7 +55,8 @@ soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
 
 # Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 50 minutes;
-# ONLY=jobs, sizes or peers runs one part. Needs root, etcd-server and serf. ONLY=home measures the shared folders beside plain NFS.
+# ONLY=jobs, commands, sizes or peers runs one part. Needs root, etcd-server, etcd-client and serf. ONLY=home measures the shared folders
+# beside plain NFS.
 bench: node_modules/.installed
 	@$(NODE) $(if $(filter home,$(ONLY)),bench/home.ts,bench/cluster/run.ts)
 

@@ -21,6 +21,7 @@ import { missingPrograms } from '../testbed/requirements.ts';
 import type { Resources } from '../testbed/resources.ts';
 import { mebibytes, median, milliseconds, percent, seconds, single, summary } from '../testbed/samples.ts';
 import type { Figure } from '../testbed/table.ts';
+import { measureCommands } from './commands.ts';
 import { equip, form, idle } from './growth.ts';
 import { measureJobs, type Pair } from './jobs.ts';
 import { plotOf } from './plot.ts';
@@ -50,6 +51,26 @@ const jobs: Part = {
     add('`srun true`, again', '', 'with a `/tmp` for each job', all.hooked);
     add('`sbatch`', '1.1 ×', 'plain SLURM', all.sbatch);
     add('1,000 array tasks that do nothing', '', 'with `batch_sched_delay=0`', all.array, seconds);
+  },
+};
+
+const commands: Part = {
+  name: 'commands',
+  async run(report, measure) {
+    const all = await measure('clusterctl', measureCommands);
+    if (!all) return report.add(ours, 3, 'clusterctl', undefined);
+    const add = (what: string, goal: string, own: readonly number[], beside: string) => {
+      const ratio = (median(own) / median(all.node)).toFixed(2);
+      report.add(ours, 3, what, [
+        { what, goal, text: `${summary(own, milliseconds)}, **${ratio} ×** Node.js` },
+      ]);
+      if (beside) report.add(theirs, 3, what, [{ what, text: beside }]);
+    };
+    const etcdctl = `\`etcdctl member list\`: ${summary(all.etcdctl, milliseconds)}`;
+    add('`clusterctl members`', '2.5 × an empty Node.js', all.members, etcdctl);
+    add('`clusterctl status`', '', all.status, `an empty Node.js: ${summary(all.node, milliseconds)}`);
+    add('`clusterctl job show`', '', all.job, '');
+    add("completion of a member's name", '', all.completion, '');
   },
 };
 
@@ -182,14 +203,15 @@ const peers: Part = {
 };
 
 process.exitCode = await runBench({
-  usage: 'usage: make bench [ONLY=jobs,sizes,peers] [MEMBERS=3,10,16,30]\n',
+  usage: 'usage: make bench [ONLY=jobs,commands,sizes,peers] [MEMBERS=3,10,16,30]\n',
   parse: args => ({
     help: parseArgs({ args: [...args], options: { help: { type: 'boolean' } } }).values.help === true,
-    parts: rowsNamed(process.env.ONLY || undefined, [jobs, growth, peers]),
+    parts: rowsNamed(process.env.ONLY || undefined, [jobs, commands, growth, peers]),
     sizes: (process.env.MEMBERS || '3,10,16,30').split(',').map(each => wholeNumber('MEMBERS', each, 3, 30)),
   }),
   missing: ({ parts }) => [
     ...[missingForSoak()].filter(each => each !== undefined),
+    ...(parts.includes(commands) ? missingPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client' }) : []),
     ...(parts.includes(peers) ? missingPrograms({ etcd: 'etcd-server', serf: 'serf', nft: 'nftables' }) : []),
   ],
   async run({ parts, sizes }, measure) {

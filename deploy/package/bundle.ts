@@ -1,10 +1,11 @@
-// Bundles all programs into one source file, together with the files that they read from the checkout, except for the native addon.
+// Bundles all programs, together with the files that they read from the checkout, except for the native addon.
 import { readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { definitionModule } from './definitions.ts';
-import { pageModule, pagePackages } from './page-module.ts';
+import { buildPage } from '../../src/agent/http/build-page.ts';
+import { documentNames } from '../../src/agent/http/page-files.ts';
+import { schemaModule } from './schema-module.ts';
 
 export interface BundleOptions {
   /** Path of the checkout. */
@@ -14,23 +15,27 @@ export interface BundleOptions {
 }
 
 export interface Bundle {
-  readonly code: Uint8Array;
+  /** The text of program/loader.ts. */
+  readonly loader: string;
+  /** The text of each module, by its name. Each dynamic import of the sources starts a module. */
+  readonly modules: ReadonlyMap<string, string>;
+  /** The files of the web page, by name. */
+  readonly pageFiles: ReadonlyMap<string, string>;
   /** Folders of all bundled npm packages, to collect their licences. */
   readonly packages: readonly string[];
 }
 
+/** The folders of the npm packages in the page. */
+const pagePackages = ['node_modules/preact', 'node_modules/uplot'];
+
 /** Defines require(), which does not exist in an ES module, because esbuild does not replace require() calls for built-in modules. */
-const requireBanner = {
-  js: `import { createRequire as createRequireOfNode } from 'node:module';
-const require = createRequireOfNode(import.meta.url), __dirname = import.meta.dirname, __filename = import.meta.filename;`,
-};
+const requireBanner = { js: 'const require = process.getBuiltinModule, __dirname = import.meta.dirname;' };
 
 /** @throws Error from esbuild if a source file is invalid */
 export async function bundle(options: BundleOptions): Promise<Bundle> {
   const { root } = options;
-  const { outputFiles, metafile } = await build({
+  const common = {
     absWorkingDir: root,
-    entryPoints: ['deploy/package/program/main.ts'],
     bundle: true,
     platform: 'node',
     format: 'esm',
@@ -38,40 +43,78 @@ export async function bundle(options: BundleOptions): Promise<Bundle> {
     // Keep identifiers, so that stack traces in bug reports are readable.
     minifyWhitespace: true,
     minifySyntax: true,
+    // Node.js prints the whole line of an uncaught error.
+    lineLimit: 200,
     legalComments: 'none',
     banner: requireBanner,
-    plugins: [inside(options, await pageModule()), lateBuiltins],
     write: false,
-    outfile: 'clusteros.mjs',
-    metafile: true,
+    outdir: 'modules',
     logLevel: 'silent',
+  } as const;
+  const loader = await build({
+    ...common,
+    entryPoints: ['deploy/package/program/loader.ts'],
+  });
+  const { outputFiles, metafile } = await build({
+    ...common,
+    entryPoints: ['deploy/package/program/main.ts'],
+    splitting: true,
+    plugins: [inside(options), lateBuiltins, noDynamicPackages],
+    metafile: true,
   });
   const packages = new Set(pagePackages);
   for (const input of Object.keys(metafile.inputs)) {
     const name = /.*\bnode_modules\/((?:@[^/]+\/)?[^/]+)/.exec(input)?.[0];
     if (name !== undefined) packages.add(name);
   }
-  return { code: outputFiles[0]?.contents ?? new Uint8Array(), packages: [...packages].sort() };
+  return {
+    loader: loader.outputFiles[0]?.text ?? '',
+    modules: new Map(outputFiles.map(({ path, text }) => [basename(path), text])),
+    pageFiles: await buildPage(documentNames),
+    packages: [...packages].sort(),
+  };
 }
 
-/**
- * Loads Node's built-in modules on first use. Otherwise, every program would load all of them at startup, and `node:http`
- * alone loads the whole fetch API.
- */
+/** Returns a module with the exports of a built-in one. esbuild drops those that nobody imports. */
+function builtinModule(name: string): string {
+  const exports = Object.keys(process.getBuiltinModule(name) ?? {}).map(
+    (key, at) =>
+      `const value${at} = /* @__PURE__ */ (() => builtin.${key})(); export { value${at} as ${key} };`,
+  );
+  return [`const builtin = require(${JSON.stringify(name)});`, 'export default builtin;', ...exports].join(
+    '\n',
+  );
+}
+
+/** Reads only the used exports of Node's built-in modules. A real import reads all, and for `node:http` that loads the whole fetch API. */
 const lateBuiltins: Plugin = {
   name: 'late-builtins',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /./ }, ({ path, kind }) =>
       kind === 'import-statement' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
     );
-    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
-      contents: `module.exports = require(${JSON.stringify(path)});`,
-    }));
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({ contents: builtinModule(path) }));
+  },
+};
+
+/** Across modules, esbuild would pass on only the default export of a CommonJS package. That would fail only in the built program. */
+const noDynamicPackages: Plugin = {
+  name: 'no-dynamic-packages',
+  setup({ onResolve }) {
+    onResolve({ filter: /^[^.]/ }, ({ path, kind }) =>
+      kind === 'dynamic-import'
+        ? {
+            errors: [
+              { text: `import("${path}") cannot be bundled: import a module of ours that exports from it` },
+            ],
+          }
+        : undefined,
+    );
   },
 };
 
 /** Replaces modules that would read files from the checkout. */
-function inside({ root, version, addonSha256 }: BundleOptions, page: string): Plugin {
+function inside({ root, version, addonSha256 }: BundleOptions): Plugin {
   const addon = join(root, 'deploy/package/program/native-addon.ts');
   const replaced = new Set<string>();
   return {
@@ -86,8 +129,8 @@ function inside({ root, version, addonSha256 }: BundleOptions, page: string): Pl
         });
       const load = `module.exports = require(${JSON.stringify(addon)}).loadAddon('${addonSha256}');`;
       replace(/\/package\.json$/, JSON.stringify({ version }), 'json');
-      replace(/\/src\/api\/definition\.ts$/, definitionModule(root), 'ts');
-      replace(/\/src\/agent\/http\/page-files\.ts$/, page, 'ts');
+      replace(/\/src\/api\/schema\.ts$/, schemaModule(root), 'ts');
+      replace(/\/src\/agent\/http\/build-page\.ts$/, 'export {};', 'ts');
       replace(/\/node_modules\/classic-level\/binding\.js$/, load, 'js');
       // Every program would load zod's messages in fifty languages.
       replace(/\/zod\/v4\/locales\/index\.js$/, "export { default as en } from './en.js';", 'js');

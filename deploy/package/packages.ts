@@ -12,7 +12,7 @@ import { workFolder } from './folders.ts';
 import { runtimeFor } from './runtime.ts';
 import type { PackageSettings } from './settings.ts';
 import { compilerPackage, jobCp, pamModule, reserveGuard, spankPlugins } from './spank.ts';
-import { megabytes, requirePrograms, sizeOf, step } from './tools.ts';
+import { requirePrograms, sizeOf, step } from './tools.ts';
 
 /** The programs that `buildPackages` runs, each with its Debian package. */
 export function programsForPackages(architecture: ArchitectureName): Readonly<Record<string, string>> {
@@ -39,10 +39,10 @@ export async function buildPackages(settings: PackageSettings): Promise<readonly
   );
   const addon = join(root, 'node_modules/classic-level/prebuilds', architectures[architecture].addon);
   const addonSha256 = createHash('sha256').update(readFileSync(addon)).digest('hex');
-  const { code, packages } = await step(
+  const code = await step(
     'bundle',
     () => bundle({ root, version, addonSha256 }),
-    made => `${megabytes(made.code.length)}, ${made.packages.length} npm packages`,
+    made => `${made.modules.size} modules, ${made.packages.length} npm packages`,
   );
   const executable = await step(
     'executable',
@@ -55,7 +55,7 @@ export async function buildPackages(settings: PackageSettings): Promise<readonly
     pamModule(root, architecture, work),
     ...jobCp(root, architecture, work),
   ]);
-  const notices = `Node.js\n\n${runtime.licence}\n${noticesOf(root, packages)}`;
+  const notices = `Node.js\n\n${runtime.licence}\n${noticesOf(root, code.packages)}`;
   const debs = await step('manual pages', () => [
     clusteros(settings, { executable, addon, notices, plugins }),
     clusterosMachine(settings),

@@ -1,24 +1,9 @@
 // A client for the admin API (docs/api.md). The client does not encrypt traffic, so it connects only over a local socket or the tailnet.
 import { existsSync, statSync } from 'node:fs';
-import { constants } from 'node:os';
-import { getSystemErrorMessage } from 'node:util';
-import type {
-  CallOptions,
-  ClientReadableStream,
-  ClientUnaryCall,
-  requestCallback,
-  ServiceError,
-} from '@grpc/grpc-js';
+import type { CallOptions, ClientReadableStream, ClientUnaryCall, requestCallback } from '@grpc/grpc-js';
+import type { Channel, StatusError } from './channel.ts';
 import type { ApiClient } from './proto.ts';
 
-/** Maximum size of a reply, enough for several thousand members or events. gRPC's default of 4 MiB could be too small. */
-const replyBytesMax = 32 * 1024 * 1024;
-/** If the agent stops or hangs, streams fail within the keepalive interval plus the keepalive timeout. */
-const keepaliveIntervalMs = 10_000;
-/** gRPC's default. It also counts the time in which this program gets no processor, which has been over 5 s on a machine at full load. */
-const keepaliveTimeoutMs = 20_000;
-/** Interval between attempts to reconnect to the agent. By default, gRPC would back off for up to two minutes. */
-const reconnectBackoffMs = 250;
 /** How long clusterctl waits for a connection before it prints a "connecting" message. */
 const connectNoticeMs = 100;
 /** Interval between reminders that the agent is still waiting. */
@@ -78,16 +63,18 @@ export class AdminError extends Error {
   }
 }
 
-const statusReasons: Readonly<Record<string, AdminErrorReason>> = {
-  PERMISSION_DENIED: 'denied',
-  UNAUTHENTICATED: 'denied',
-  DEADLINE_EXCEEDED: 'timed-out',
-  UNAVAILABLE: 'unavailable',
-  NOT_FOUND: 'not-found',
-  INVALID_ARGUMENT: 'refused',
-  FAILED_PRECONDITION: 'refused',
-  ALREADY_EXISTS: 'refused',
-  UNIMPLEMENTED: 'unsupported',
+/** By gRPC's status code. */
+const statusReasons: Readonly<Record<number, AdminErrorReason>> = {
+  1: 'no-agent', // CANCELLED
+  3: 'refused', // INVALID_ARGUMENT
+  4: 'timed-out', // DEADLINE_EXCEEDED
+  5: 'not-found', // NOT_FOUND
+  6: 'refused', // ALREADY_EXISTS
+  7: 'denied', // PERMISSION_DENIED
+  9: 'refused', // FAILED_PRECONDITION
+  12: 'unsupported', // UNIMPLEMENTED
+  14: 'unavailable', // UNAVAILABLE
+  16: 'denied', // UNAUTHENTICATED
 };
 
 /**
@@ -120,9 +107,6 @@ export type AdminClient = {
 /** The methods that return a stream. */
 const streams: ReadonlySet<string> = new Set(['watchMembers', 'watchOperations', 'streamEvents', 'diagnose']);
 
-/** The gRPC client's methods, keyed by name. */
-type Methods = Readonly<Record<string, (...args: readonly unknown[]) => unknown>>;
-
 /**
  * Creates a client for the agent at `endpoint`. The client connects on the first call and reconnects if the connection is lost.
  * @param endpoint `unix:PATH`, or `tcp:MEMBER,MEMBER,...` to connect to any of the listed members over the tailnet
@@ -138,57 +122,49 @@ export function openAdminClient(
   onDelay = () => {},
   onWaiting = (_text: string) => {},
 ): AdminClient {
-  let connection: ReturnType<typeof connect> | undefined;
-  const connected = () => {
-    connection ??= connect(endpoint, user, onDelay).catch(error => {
+  let connection: Promise<Channel> | undefined;
+  // gRPC metadata can contain only printable ASCII characters.
+  const metadata = user === '' ? {} : { [userKey]: user.replace(/[^ -~]/g, '?') };
+
+  async function* replies(name: string, request: object, limitMs?: number): AsyncGenerator<unknown, void> {
+    connection ??= connect(endpoint, onDelay).catch(error => {
       connection = undefined;
       throw error;
     });
-    return connection;
-  };
-  const deadline = () => ({ deadline: Date.now() + timeoutMs });
-
-  async function ask(name: string, request: object): Promise<unknown> {
-    const { client, metadata, errorFrom } = await connected();
-    return await new Promise((resolve, reject) => {
-      const call = (client as unknown as Methods)[name]?.(
-        request,
-        metadata.clone(),
-        deadline(),
-        (error: ServiceError | null, reply: unknown) => (error ? reject(errorFrom(error)) : resolve(reply)),
-      ) as ClientUnaryCall;
-      followWaiting(call, onWaiting);
-    });
+    const channel = await connection;
+    const method = name.replace(/^./, first => first.toUpperCase());
+    let reminder: NodeJS.Timeout | undefined;
+    const onMetadata = ({ [waitingKey]: text }: StatusError['metadata']) => {
+      if (text === undefined) return;
+      onWaiting(String(text));
+      reminder = setInterval(onWaiting, waitingNoticeMs, String(text)).unref();
+    };
+    try {
+      yield* channel.call(method, request, { metadata, timeoutMs: limitMs, onMetadata });
+    } catch (error) {
+      throw errorFrom(error as Error);
+    } finally {
+      clearInterval(reminder);
+    }
   }
+
+  const ask = async (name: string, request: object) =>
+    (await Array.fromAsync(replies(name, request, timeoutMs)))[0];
 
   async function* stream(
     name: string,
     request: { readonly follow?: boolean },
   ): AsyncGenerator<unknown, void> {
     const isEndless = name.startsWith('watch') || request.follow === true;
+    if (!isEndless) return yield* replies(name, request, timeoutMs);
     // The stream has no timeout because it can be idle for hours. Make an ordinary call first to check that the agent is responding.
-    if (isEndless) await ask('getVersion', {});
-    const { client, metadata, errorFrom } = await connected();
-    const options = isEndless ? {} : deadline();
-    const call = (client as unknown as Methods)[name]?.(
-      request,
-      metadata.clone(),
-      options,
-    ) as ClientReadableStream<unknown>;
-    try {
-      for await (const reply of call) yield reply;
-    } catch (error) {
-      throw errorFrom(error as ServiceError);
-    } finally {
-      // Cancelling emits an error event, which must have a handler.
-      call.on('error', () => {});
-      call.cancel();
-    }
-    if (isEndless) throw new AdminError('no-agent', 'the agent closed the connection');
+    await ask('getVersion', {});
+    yield* replies(name, request);
+    throw new AdminError('no-agent', 'the agent closed the connection');
   }
 
-  const close = () => void connection?.then(({ client }) => client.close());
-  // Use a proxy because the method names are not known yet: gRPC and the protobuf definitions are not loaded until the first call.
+  const close = () => void connection?.then(channel => channel.close());
+  // Use a proxy because the method names are not known yet: the protobuf definitions are not loaded until the first call.
   return new Proxy({} as AdminClient, {
     get(_target, name) {
       if (name === 'close') return close;
@@ -200,42 +176,14 @@ export function openAdminClient(
   });
 }
 
-function followWaiting(call: ClientUnaryCall, onWaiting: (text: string) => void): void {
-  call.on('metadata', metadata => {
-    const [text] = metadata.get(waitingKey);
-    if (text === undefined) return;
-    onWaiting(String(text));
-    const timer = setInterval(onWaiting, waitingNoticeMs, String(text)).unref();
-    call.on('status', () => clearInterval(timer));
-  });
-}
-
-async function connect(endpoint: string, user: string, onDelay: () => void) {
-  const notice = setTimeout(onDelay, connectNoticeMs);
-  const [grpc, { apiMethods }] = await Promise.all([import('@grpc/grpc-js'), import('./proto.ts')]);
+async function connect(endpoint: string, onDelay: () => void): Promise<Channel> {
+  const notice = setTimeout(onDelay, connectNoticeMs).unref();
+  const { Channel } = await import('./channel.ts');
   const own = viewerSocketOf(endpoint, process.geteuid?.());
   const viewers = existsSync(own.slice('unix:'.length)) ? own : viewerSocketOf(endpoint);
   const local = isViewerAt(endpoint) ? viewers : endpoint;
   const address = endpoint.startsWith('tcp:') ? await remoteAddress(endpoint) : local;
-  const client = new (grpc.makeGenericClientConstructor(apiMethods, 'ClusterOS'))(
-    address,
-    grpc.credentials.createInsecure(),
-    {
-      'grpc.max_receive_message_length': replyBytesMax,
-      'grpc.keepalive_time_ms': keepaliveIntervalMs,
-      'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
-      'grpc.initial_reconnect_backoff_ms': reconnectBackoffMs,
-      'grpc.max_reconnect_backoff_ms': reconnectBackoffMs,
-      'grpc.enable_http_proxy': 0,
-      // With gRPC's shared subchannel pool, this client would inherit the reconnect delay of an earlier client.
-      'grpc.use_local_subchannel_pool': 1,
-    },
-  );
-  client.waitForReady(Number.POSITIVE_INFINITY, () => clearTimeout(notice));
-  const metadata = new grpc.Metadata();
-  // gRPC metadata can contain only printable ASCII characters.
-  if (user !== '') metadata.set(userKey, user.replace(/[^ -~]/g, '?'));
-  return { client, metadata, errorFrom: (error: ServiceError) => errorFrom(error, grpc.status[error.code]) };
+  return new Channel(address, () => clearTimeout(notice));
 }
 
 async function remoteAddress(endpoint: string): Promise<string> {
@@ -245,18 +193,23 @@ async function remoteAddress(endpoint: string): Promise<string> {
   });
 }
 
-function errorFrom({ details, metadata }: ServiceError, status = ''): AdminError {
-  const reason = statusReasons[status] ?? 'failed';
-  const code = metadata?.get(reasonKey)[0];
-  if (code !== undefined) return new AdminError(reason, details, String(code));
+function errorFrom(error: Error | StatusError): AdminError {
+  if (!('status' in error)) return connectionError(error);
+  const reason = statusReasons[error.status] ?? 'failed';
+  const code = error.metadata[reasonKey];
+  if (code !== undefined) return new AdminError(reason, error.message, String(code));
   if (reason === 'timed-out') return new AdminError(reason, 'request timed out');
-  // UNAVAILABLE and CANCELLED errors without a reason code come from the local gRPC client, not from the agent.
-  if (reason !== 'unavailable' && status !== 'CANCELLED') return new AdminError(reason, details);
-  const [, errno = ''] = /\bconnect (E[A-Z]+)\b/.exec(details) ?? [];
-  const number = constants.errno[errno as 'ENOENT'];
-  if (number === undefined) return new AdminError('no-agent', 'connection lost');
-  return new AdminError(
-    /EACCES|EPERM/.test(errno) ? 'denied' : 'no-agent',
-    getSystemErrorMessage(-number) ?? errno,
-  );
+  // Without a reason code, these come from the agent's gRPC library, which is shutting down.
+  if (reason === 'unavailable' || reason === 'no-agent') return new AdminError('no-agent', 'connection lost');
+  return new AdminError(reason, error.message);
+}
+
+function connectionError(error: Error): AdminError {
+  // A reply that cannot be decoded, or a mistake in this program.
+  if (error instanceof TypeError || error instanceof RangeError)
+    return new AdminError('failed', error.message);
+  const { syscall, errno = 0, code = '' } = (error.cause ?? error) as NodeJS.ErrnoException;
+  if (syscall !== 'connect') return new AdminError('no-agent', 'connection lost');
+  const detail = process.getBuiltinModule('node:util').getSystemErrorMessage(errno) ?? code;
+  return new AdminError(/EACCES|EPERM/.test(code) ? 'denied' : 'no-agent', detail);
 }

@@ -14,6 +14,16 @@ export const stateText = (state: string) => stateTexts[state] ?? state.toLowerCa
 export const tasksText = (tasks: readonly TaskCount__Output[]) =>
   tasks.map(({ state, count }) => `${count} ${stateText(state)}`).join(', ');
 
+/** The job of the workspace `notebook` is named `notebook:notebook`. */
+export const nameText = (name: string) => name.replace(/^(notebook|workspace):(?=\1)/, '');
+
+/** For a running job. */
+export function timeLeftText({ limitAtMs }: { readonly limitAtMs: number }, nowMs: number): string {
+  if (limitAtMs === 0) return 'no time limit';
+  const minutes = Math.floor((limitAtMs - nowMs) / 60_000);
+  return minutes < 1 ? 'under 1m left' : `${spanText(minutes * 60_000)} left`;
+}
+
 export const mibText = (mib: number) => (mib === 0 ? '0 MiB' : sizeText(mib * 2 ** 20));
 
 export interface ResourceRow {

@@ -1,6 +1,7 @@
 // Combines the agent's replies into a single view of the cluster, for the web page and `clusterctl top`. Has no side effects.
+
+import { type Card, cardsOf } from './cards.ts';
 import type { Disk__Output } from './gen/clusteros/v1/Disk.ts';
-import type { Gpu__Output } from './gen/clusteros/v1/Gpu.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
 import type { JobCount__Output } from './gen/clusteros/v1/JobCount.ts';
 import type { Verdict } from './gen/clusteros/v1/Verdict.ts';
@@ -24,18 +25,26 @@ export interface OverviewMember {
   readonly seenS: number;
   readonly cores: number;
   readonly memoryMib: number;
+  /** How many of the cards work. */
   readonly gpus: number;
-  readonly cards: readonly Gpu__Output[];
+  readonly cards: readonly Card[];
   readonly disks: readonly Disk__Output[];
   /** One-minute load average; 0 if unknown. */
   readonly load: number;
   readonly memoryAvailableMib: number;
   readonly coresAllocated: number;
+  readonly memoryAllocatedMib: number;
   readonly gpusAllocated: number;
+  /** What all jobs together can get; 0 if the member is not in SLURM. */
+  readonly offered: { readonly cores: number; readonly memoryMib: number };
+  /** Why the member takes no new jobs; empty if it does. */
+  readonly whyClosed: string;
   /** What new jobs can get. */
   readonly free: { readonly cores: number; readonly memoryMib: number; readonly gpus: number };
   /** IDs of the SLURM jobs running on the member. */
   readonly jobs: readonly string[];
+  /** The owners of these jobs. */
+  readonly users: readonly string[];
   readonly pods: readonly string[];
   readonly services: readonly { readonly name: string; readonly state: string; readonly detail: string }[];
 }
@@ -73,9 +82,9 @@ export function overviewOf(
 ): Overview {
   const { status, members, operations, verdict } = health;
   const uses = new Map(nodes.map(each => [each.member, each]));
-  const jobsOn = new Map<string, string[]>();
+  const jobsOn = new Map<string, Job__Output[]>();
   for (const job of jobs)
-    for (const node of expandNodes(job.nodes)) jobsOn.set(node, [...(jobsOn.get(node) ?? []), job.id]);
+    for (const node of expandNodes(job.nodes)) jobsOn.set(node, [...(jobsOn.get(node) ?? []), job]);
   const sum = (isCounted: (each: JobCount__Output) => boolean) =>
     jobCounts.filter(isCounted).reduce((total, { count }) => total + count, 0);
   return {
@@ -95,6 +104,9 @@ export function overviewOf(
       const { name, state, role, address, version, drain, seenMs } = member;
       const use = uses.get(name);
       const isHere = state === 'alive' || state === 'degraded';
+      const running = jobsOn.get(name) ?? [];
+      const whyClosed = use?.whyClosed ?? 'the machine is offline';
+      const cards = cardsOf(use, member.facts?.gpus ?? [], jobs);
       return {
         name,
         state: (isHere && member.drainPhase) || state,
@@ -107,14 +119,22 @@ export function overviewOf(
         cores: member.facts?.cores ?? 0,
         memoryMib: member.facts?.memoryMib ?? 0,
         gpus: use?.gpus.filter(({ health }) => health !== 'unused').length || (member.facts?.gpuCount ?? 0),
-        cards: use?.gpus ?? [],
+        cards,
         disks: use?.disks ?? [],
         load: Math.round((use?.load ?? 0) * 100) / 100,
         memoryAvailableMib: use?.memoryAvailableMib ?? 0,
         coresAllocated: use?.coresAllocated ?? 0,
+        memoryAllocatedMib: use?.memoryAllocatedMib ?? 0,
         gpusAllocated: use?.gpusAllocated ?? 0,
-        free: { cores: use?.coresFree ?? 0, memoryMib: use?.memoryFreeMib ?? 0, gpus: use?.gpusFree ?? 0 },
-        jobs: jobsOn.get(name) ?? [],
+        offered: { cores: use?.coresOffered ?? 0, memoryMib: use?.memoryOfferedMib ?? 0 },
+        whyClosed,
+        free: {
+          cores: use?.coresFree ?? 0,
+          memoryMib: use?.memoryFreeMib ?? 0,
+          gpus: cards.filter(each => each.state === 'free').length,
+        },
+        jobs: running.map(({ id }) => id),
+        users: [...new Set(running.map(({ user }) => user))],
         pods: use?.pods ?? [],
         services: activeReports(member).map(({ service, state: is, detail }) => ({
           name: service,

@@ -1,6 +1,7 @@
 // The gRPC service definitions that agents and clients share.
 import { loadPackageDefinition } from '@grpc/grpc-js';
-import { definition } from './definition.ts';
+import { fromJSON } from '@grpc/proto-loader';
+import { options } from './definition-options.ts';
 import type * as Access from './gen/clusteros/v1/AccessService.ts';
 import type * as Backup from './gen/clusteros/v1/BackupService.ts';
 import type * as Cluster from './gen/clusteros/v1/ClusterService.ts';
@@ -17,9 +18,13 @@ import type * as Role from './gen/clusteros/v1/RoleService.ts';
 import type * as Upgrade from './gen/clusteros/v1/UpgradeService.ts';
 import type * as User from './gen/clusteros/v1/UserService.ts';
 import type { ProtoGrpcType as PeerTypes } from './gen/peer.ts';
+import { isApiService } from './method.ts';
+import { schema } from './schema.ts';
 
 /** The version of `peer.proto` that this build uses. Peers exchange it in Hello, and `clusterctl version` shows it. */
 export const protocolVersion = 2;
+
+const definition = fromJSON(schema, options);
 
 /** The constructors and definitions of the services between agents. */
 export const { v1 } = (loadPackageDefinition(definition) as unknown as PeerTypes).clusteros;
@@ -73,7 +78,5 @@ type ApiDefinition = Access.AccessServiceDefinition &
 /** The methods of all services of the API. No two have the same name, so one table of handlers and one client serve them all. */
 export const apiMethods: ApiDefinition = Object.assign(
   {},
-  ...Object.entries(definition).flatMap(([name, each]) =>
-    /\.(?!Peer|Key)\w+Service$/.test(name) ? [each] : [],
-  ),
+  ...Object.entries(definition).flatMap(([name, each]) => (isApiService(name) ? [each] : [])),
 );

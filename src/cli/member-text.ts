@@ -36,3 +36,6 @@ export function seenText({ state, seenMs }: Member__Output): string {
   const now = seenMs < seenNowMs && (state === 'alive' || state === 'degraded');
   return now ? 'now' : `${ageText(seenMs)} ago`;
 }
+
+/** The host in a member's HOST:PORT, without the brackets of an IPv6 address. */
+export const ipIn = (address: string): string => address.replace(/^\[|\]?:\d+$/g, '');

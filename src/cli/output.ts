@@ -49,7 +49,7 @@ export async function printList<Row>(
 /** Prints `value` if the output format is JSON or YAML. Otherwise, prints `text`. */
 export async function print({ shell, format }: Output, value: unknown, text: string): Promise<void> {
   if (format === 'json') shell.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
-  else if (format === 'yaml') shell.stdout.write((await import('yaml')).stringify(value));
+  else if (format === 'yaml') shell.stdout.write((await import('./yaml-text.ts')).stringify(value));
   else shell.stdout.write(text);
 }
 
@@ -83,7 +83,7 @@ export async function watchPrinter<Row>(
     const text = tableText(columns, { isWide: format === 'wide', header });
     return rows => shell.stdout.write(text(rows));
   }
-  const { stringify } = format === 'yaml' ? await import('yaml') : JSON;
+  const { stringify } = format === 'yaml' ? await import('./yaml-text.ts') : JSON;
   const line = {
     name,
     json: (row: Row) => stringify(json(row)),

@@ -2,35 +2,7 @@
 import { CommanderError } from 'commander';
 import { version } from '../api/version.ts';
 import { JobError } from '../jobs/job-error.ts';
-import { addBackup } from './commands/backup.ts';
-import { addCluster } from './commands/cluster.ts';
-import { addCompletion } from './commands/completion.ts';
-import { addConfig } from './commands/config.ts';
-import { addDoctor } from './commands/doctor.ts';
-import { addEvents } from './commands/events.ts';
-import { addGpu } from './commands/gpu.ts';
-import { addHome } from './commands/home.ts';
-import { addJob } from './commands/job.ts';
-import { addK3s } from './commands/k3s.ts';
-import { addKey } from './commands/key.ts';
-import { addLeave } from './commands/leave.ts';
-import { addLogs } from './commands/logs.ts';
-import { addMember } from './commands/member.ts';
-import { addMembers } from './commands/members.ts';
-import { addOperations } from './commands/operations.ts';
-import { addPackage } from './commands/package.ts';
-import { addProject } from './commands/project.ts';
-import { addRun } from './commands/run.ts';
-import { addService } from './commands/service.ts';
-import { addSetup } from './commands/setup.ts';
-import { addStage } from './commands/stage.ts';
-import { addStatus } from './commands/status.ts';
-import { addTop } from './commands/top.ts';
-import { addUpgrade } from './commands/upgrade.ts';
-import { addUser } from './commands/user.ts';
-import { addVersion } from './commands/version.ts';
-import { addWait } from './commands/wait.ts';
-import { addWorkspace } from './commands/workspace.ts';
+import { commandGroups } from './command-list.ts';
 import { CliError, exitCode, exitCodeHelp } from './exit.ts';
 import { helpLayout } from './help.ts';
 import { timeoutMsDefault } from './limits.ts';
@@ -39,32 +11,34 @@ import { hint, note, type Shell } from './shell.ts';
 import { Verb } from './verb.ts';
 
 const examples = `Examples:
+  clusterctl workspace start --jupyter --gpus 1   # start a notebook, and print its link
+  clusterctl workspace start --gpus 1             # the same for an editor, over SSH
+  clusterctl top                                  # see who has the cores and the GPUs
+  clusterctl job show 17                          # why a job waits or has ended
+  clusterctl user sign-in                         # print a link to the web page
+
+Examples for an administrator:
   clusterctl status                               # check the health of the cluster
   clusterctl members                              # list the members
-  clusterctl member show atlas                    # show one member and its links
-  clusterctl members -o json | jq -r '.[].name'   # use the output in a script
-  clusterctl operations -w                        # watch nodes join SLURM and Kubernetes
-  clusterctl wait --for healthy --timeout 5m      # wait until the cluster is healthy
+  clusterctl user add ada --ssh-key ada.pub       # give a person an account
   clusterctl invite                               # print the line that adds a machine
 `;
 
-const groups = {
-  'Setup commands:': [addSetup, addLeave],
-  'Cluster commands:': [
-    addStatus,
-    addTop,
-    (program: Verb) => addMembers(program, 'members'),
-    addMember,
-    addConfig,
-    addCluster,
-    addWait,
-  ],
-  'User commands:': [addUser, addProject, addHome, addJob, addWorkspace, addStage],
-  'Software commands:': [addPackage, addUpgrade, addRun, addService, addK3s, addGpu],
-  'Key and backup commands:': [addKey, addBackup],
-  'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],
-  'Other commands:': [addVersion, addCompletion],
-};
+/** Adds the command that `argv` begins with. Defining all of them takes longer than most commands do, so only the help and errors get all. */
+async function addCommands(program: Verb, argv: readonly string[]): Promise<void> {
+  const isCompletion = argv[0] === 'complete-words';
+  // A completion needs the command that is being typed, as in "complete-words -- member sh".
+  const wanted = isCompletion ? ['complete-words', argv.slice(0, -1)[2]] : [argv[0]];
+  const names = Object.values(commandGroups).flatMap(group =>
+    Object.keys(group).flatMap(key => key.split(' ')),
+  );
+  const needsAll = wanted.some(name => !names.includes(name ?? ''));
+  for (const [title, group] of Object.entries(commandGroups)) {
+    program.commandsGroup(title);
+    for (const [key, load] of Object.entries(group))
+      if (needsAll || key.split(' ').some(name => wanted.includes(name))) (await load())(program);
+  }
+}
 
 /** Parses the arguments and runs the command. Resolves with the exit code. */
 export async function run(argv: readonly string[], shell: Shell): Promise<number> {
@@ -89,10 +63,8 @@ export async function run(argv: readonly string[], shell: Shell): Promise<number
     .helpOption('-h, --help', 'show this help')
     .version(version, '-V, --version', 'print the version of clusterctl')
     .withCommonFlags(formats, timeoutMsDefault);
-  for (const [title, commands] of Object.entries(groups)) {
-    program.commandsGroup(title);
-    for (const add of commands) add(program);
-  }
+  const asksForVersion = ['-V', '--version'].includes(argv[0] ?? '');
+  if (!asksForVersion) await addCommands(program, argv);
   try {
     await program.parseAsync(argv, { from: 'user' });
     return state.exitCode;

@@ -9,6 +9,7 @@ export interface Shell {
     readonly isTTY?: boolean;
     /** Terminal height. */
     readonly rows?: number;
+    readonly columns?: number;
   };
   /** Resolves when the reader of `stdout` has closed the pipe. */
   readonly stdoutClosed?: Promise<void>;

@@ -1,7 +1,8 @@
 // The base class of all commands. Adds the common options to commands that contact the agent.
-import { Command, Option, type OptionValues } from 'commander';
+import { Command, Option, type OptionValues, type ParseOptionsResult } from 'commander';
 import { type AdminClient, AdminError, isViewerAt, openAdminClient } from '../api/admin-client.ts';
 import { durationMsFrom, spanText } from '../model/text.ts';
+import { swallowedArguments } from './arguments.ts';
 import { endpointOf, readClusters } from './clusters.ts';
 import { agentFailure, exitCode, usageError } from './exit.ts';
 import { commonOptionsTitle } from './help.ts';
@@ -57,6 +58,38 @@ export class Verb extends Command {
     return new Verb(name, this.#run);
   }
 
+  /** Called by Commander with the words after this command's name. */
+  override parseOptions(words: string[]): ParseOptionsResult {
+    // A script must not have to know which commands ask.
+    const namesSubcommand = this.commands.length > 0 && !words[0]?.startsWith('-');
+    const knowsYes = this.options.some(({ long }) => long === '--yes');
+    if (this.parent && !namesSubcommand && !knowsYes) this.addOption(new Option('--yes').hideHelp());
+    return super.parseOptions(this.#withArgumentsFirst(words));
+  }
+
+  /** Moves the arguments that an option with several values would take to the front. */
+  #withArgumentsFirst(words: string[]): string[] {
+    const lists = this.options.filter(({ variadic }) => variadic);
+    if (lists.length === 0) return words;
+    // Parsing stores the values, so a copy does the trial.
+    const trial = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+    for (const { flags } of this.options) trial.option(flags);
+    let given: number;
+    try {
+      given = trial.parseOptions(words).operands.length;
+    } catch {
+      // The real run reports the mistake.
+      return words;
+    }
+    const missing = this.registeredArguments.filter(({ required }) => required).length - given;
+    if (missing <= 0 || given > 0) return words;
+    const places = swallowedArguments(words, missing, word => lists.some(({ long }) => long === word));
+    return [
+      ...words.filter((_, at) => places.includes(at)),
+      ...words.filter((_, at) => !places.includes(at)),
+    ];
+  }
+
   /** Called by Commander for an invalid command line. Adds a hint to the message. */
   override error(text: string): never {
     const names: string[] = [];
@@ -68,6 +101,13 @@ export class Verb extends Command {
     const nested = this.commands
       .filter(({ commands }) => commands.some(each => each.name() === unknown))
       .map(noun => `${noun.name()} ${unknown}`);
+    const isAfterList =
+      message.startsWith('missing required argument') && this.options.some(each => each.variadic);
+    if (isAfterList)
+      throw usageError(
+        message,
+        `put it before the options: ${names.join(' ')} ${this.usage().replace('[options] ', '')} [options]`,
+      );
     const guesses = nested.length > 0 ? nested : (nearest?.split(', ') ?? []);
     throw usageError(
       message,

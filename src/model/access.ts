@@ -1,6 +1,6 @@
 // Settings for the `access` service: who may view or change the cluster over the tailnet. Pure.
 import { z } from 'zod';
-import { accessEntriesMax } from './limits.ts';
+import { accessEntriesMax, trustedNetworksMax } from './limits.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
 
 export const service = 'access';
@@ -29,7 +29,7 @@ const entry = z.strictObject({
     .regex(/^[a-z_][a-z0-9_.-]{0,31}$/, 'must be the name of a user on the cluster machines')
     .optional()
     .describe(
-      "The user's account on the cluster machines. The user may cancel jobs that belong to this account.",
+      "The person's account on the cluster machines. She may start notebooks as this account, cancel its jobs and read their output. It has no effect for a domain or a tag.",
     ),
 });
 export const accessShape = z.strictObject({
@@ -38,6 +38,13 @@ export const accessShape = z.strictObject({
     .max(accessEntriesMax)
     .default([])
     .describe('Who may use the cluster over the tailnet. `clusterctl user access` edits this list.'),
+  networks: z
+    .array(z.union([z.cidrv4(), z.cidrv6()], { error: 'must be a network, such as 192.168.1.0/24' }))
+    .max(trustedNetworksMax)
+    .default([])
+    .describe(
+      'Networks from which users may open the page with a link from `clusterctl user sign-in`. Without Tailscale, the connection is not encrypted.',
+    ),
 });
 
 export type AccessEntry = z.infer<typeof entry>;
@@ -47,7 +54,7 @@ export type AccessSettings = z.infer<typeof accessShape>;
 export function settingsFrom(value: unknown): AccessSettings | { readonly refused: string } {
   const { data, error } = accessShape.safeParse(value);
   if (!data) {
-    const why = settingsError(error, ['entries', ...Object.keys(entry.shape)]);
+    const why = settingsError(error, ['entries', 'networks', ...Object.keys(entry.shape)]);
     // Omit the entry's index from the message, because operators never see these indexes.
     return { refused: why.replace(/^entries\.\d+\.(\w+): /, '$1: ') };
   }
@@ -59,7 +66,10 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
 /** Returns the settings from the cluster state. If this version of ClusterOS cannot read them, nobody has access. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): AccessSettings {
   return (
-    (decided && readable(settingsFrom(withoutUnknown(accessShape, decided.settings)))) ?? { entries: [] }
+    (decided && readable(settingsFrom(withoutUnknown(accessShape, decided.settings)))) ?? {
+      entries: [],
+      networks: [],
+    }
   );
 }
 
@@ -77,13 +87,20 @@ export interface Grant {
   readonly account: string | undefined;
 }
 
+/** Whether an entry names one person. Only then does its account count, because whoever has an account can run programs as it. */
+export const isPersonal = ({ who }: Pick<AccessEntry, 'who'>): boolean => !/^(\*@|tag:)/.test(who);
+
+/** Whether an entry's name is this login. */
+export const isSameLogin = (who: string, login: string): boolean => who === lowerCase(login);
+
 /** The highest role granted to a user or device; undefined if there is none. */
-export function grantFor({ entries }: AccessSettings, identity: TailnetIdentity): Grant | undefined {
+export function grantFor(
+  { entries }: Pick<AccessSettings, 'entries'>,
+  identity: TailnetIdentity,
+): Grant | undefined {
   const found = entries.filter(({ who }) => isMatch(who, identity));
   const [best] = found.toSorted((a, b) => accessRoles.indexOf(b.role) - accessRoles.indexOf(a.role));
-  // The account in an entry for a specific user takes precedence over the account in the entry for that user's domain.
-  const own = found.toSorted((a, b) => Number(a.who.startsWith('*')) - Number(b.who.startsWith('*')));
-  return best && { role: best.role, account: own.find(({ account }) => account !== undefined)?.account };
+  return best && { role: best.role, account: found.find(isPersonal)?.account };
 }
 
 /** A device from another tailnet matches only by its owner's full login, because that tailnet chooses its own tags and users. */

@@ -58,6 +58,7 @@ export const configShape = z.strictObject({
     .prefault({})
     .describe('The nightly backup. `clusterctl backup set` also stores its secrets.'),
   access: accessShape.shape.entries,
+  pageNetworks: accessShape.shape.networks,
   upgrade: upgradeSettingsShape.prefault({}).describe('The weekly window for security updates.'),
   notify: notifyShape
     .pick({ format: true, heartbeat: true })
@@ -80,6 +81,7 @@ const fields: Partial<Record<keyof ClusterConfig, readonly [Section, string]>> =
   release: ['packages', 'release'],
   shares: ['shares', 'rules'],
   access: ['access', 'entries'],
+  pageNetworks: ['access', 'networks'],
 };
 const keys = configShape.keyof().options;
 

@@ -1,4 +1,5 @@
 // Finds the settings that are valid, but can have no effect in this cluster. Pure.
+import { isPersonal } from './access.ts';
 import type { ClusterConfig } from './config.ts';
 import { defaultSettings as k3sDefaults } from './k3s.ts';
 import { fifoLine } from './slurm.ts';
@@ -10,7 +11,7 @@ export interface Circumstances {
 }
 
 function idleSettings(
-  { users, projects, home, slurm, access, k3s, packages }: ClusterConfig,
+  { users, projects, home, slurm, access, pageNetworks, k3s, packages }: ClusterConfig,
   has: Circumstances,
 ): string[] {
   const isListed = (name: string) => packages.some(each => each.name === name);
@@ -32,6 +33,17 @@ function idleSettings(
     ({ who, role }) =>
       `${who} cannot connect as ${role}, because only Tailscale can identify people, and the cluster does not use it`,
   );
+  const ofAccounts = access
+    .filter(each => each.account !== undefined && !isPersonal(each))
+    .map(
+      ({ who, account }) => `the account ${account} of ${who} has no effect: grant it to one person's login`,
+    );
+  const ofNetworks = (has.hasTailnet ? pageNetworks : [])
+    .filter(network => !/^(100\.|fd7a:|0\.0\.0\.0\/0)/.test(network))
+    .map(
+      network =>
+        `${network} cannot reach the page, which is only on the tailnet: allow 100.64.0.0/10 instead`,
+    );
   const ofK3s = Object.entries(has.hasK3s || isListed('clusteros-k3s') ? {} : k3s)
     .filter(([key, value]) => JSON.stringify(value) !== JSON.stringify(Reflect.get(k3sDefaults, key)))
     .map(([key]) => `the Kubernetes setting ${key} has no effect until you run "clusterctl k3s enable"`);
@@ -41,7 +53,7 @@ function idleSettings(
       ({ name, quota }) =>
         `the quota ${quota} of ${name} has no effect, because only replicated folders have quotas`,
     );
-  return [...ofUsers, ...ofQuotas, ...ofAccess, ...ofK3s];
+  return [...ofUsers, ...ofQuotas, ...ofAccess, ...ofAccounts, ...ofNetworks, ...ofK3s];
 }
 
 /** Names each setting that a change adds in vain, or deprives of its effect, with the reason and the fix. */

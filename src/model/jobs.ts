@@ -28,14 +28,36 @@ const common = {
   tasks: z.array(z.object({ state: text, count })),
 };
 
-export const jobRowShape = z.object({ ...common, nodes: text, note: text });
+export const jobRowShape = z.object({
+  ...common,
+  nodes: text,
+  note: text,
+  gpus: count.default(0),
+  /** When a running job reaches its time limit; 0 without one. */
+  limitAtMs: count.default(0),
+});
 export type JobRow = z.infer<typeof jobRowShape>;
+
+export const jobSortKeys = [
+  'id',
+  'name',
+  'user',
+  'state',
+  'gpus',
+  'cores',
+  'elapsed',
+  'left',
+  'submitted',
+] as const;
+export type JobSortKey = (typeof jobSortKeys)[number];
 
 export const jobFilterShape = z.object({
   user: text,
   state: z.enum(['', ...jobGroups]),
   text,
   offset: count,
+  /** A key, with `-` before it for the largest first; empty for the usual order. */
+  sort: text.regex(new RegExp(`^(-?(${jobSortKeys.join('|')}))?$`)).default(''),
 });
 
 export const resourceKinds = ['gpus', 'shards', 'memoryMib', 'cores'] as const;
@@ -86,6 +108,15 @@ export type JobFacts = z.infer<typeof jobFactsShape>;
 /** Each sample is one look at one card. `busySum` is in percent, and `memoryMib` is the peak on one card. */
 export const gpuUseShape = z.object({ samples: count, busySum: z.number(), memoryMib: z.number() });
 export type GpuUse = z.infer<typeof gpuUseShape>;
+
+/** A job's use on one node since the sample before. `gpuBusyPercent` is the mean of its cards, or -1. */
+export const jobSampleShape = z.object({
+  ageMs: z.number(),
+  cores: z.number(),
+  memoryMib: z.number(),
+  gpuBusyPercent: z.number(),
+});
+export type JobSample = z.infer<typeof jobSampleShape>;
 
 /** `17`, `17_4` for a task of an array, or `17+1` for a component of a heterogeneous job. */
 export const jobId = text.regex(/^\d{1,10}([_+]\d{1,10})?$/);

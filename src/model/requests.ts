@@ -6,7 +6,15 @@ import { backupShape, restoreResult, taskStatus, versionShape } from './backup.t
 import { shareShape } from './division.ts';
 import { filePlanShape, placeShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
-import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadShape } from './jobs.ts';
+import {
+  gpuUseShape,
+  jobFactsShape,
+  jobFilterShape,
+  jobId,
+  jobRowShape,
+  jobSampleShape,
+  loadShape,
+} from './jobs.ts';
 import { credentialShape } from './kubeconfig.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
@@ -95,10 +103,12 @@ const slurm = {
   'slurm.job': request(z.object({ id: jobId }), jobFactsShape.nullable()),
   /** The last lines of a file of this user. */
   'slurm.jobOutput': request(
-    z.object({ uid: count, path: text.regex(/^\/[^\0]*$/) }),
+    z.object({ uid: count, path: text.regex(/^\/[^\0]*$/), lines: count.min(1).max(500).default(20) }),
     z.object({ text, problem: text }),
   ),
   'slurm.gpuUse': request(z.object({ id: text }), gpuUseShape.nullable()),
+  /** Oldest first; empty if the member has none of this job. */
+  'slurm.jobSamples': request(z.object({ id: text }), list(jobSampleShape)),
   /** If `account` is not empty, the job must belong to that account. `by` names the person who cancels it. */
   'slurm.cancelJob': request(z.object({ id: text, account: text, by: text.optional() }), none),
 };

@@ -1,10 +1,11 @@
-// The text that a user signs with munge(1) to look at backups, restore files, repair a project, get a kubeconfig or read a job's output. A credential is good only for the request that it contains.
+// The text that a user signs with munge(1) to look at backups, restore files, repair a project, get a kubeconfig, sign in to the page or read a job's output. A credential is good only for the request that it contains.
 import type { RestoreRequest } from './restore-request.ts';
 
 export type SignedRequest =
   | 'list'
   | 'status'
   | 'kubeconfig'
+  | 'sign-in'
   | { readonly versionsOf: string }
   | { readonly outputOf: string }
   | { readonly repairOf: string }

@@ -39,18 +39,6 @@ const timeLimit = textual.pipe(
     .regex(/[1-9i]/i, 'must be longer than 0: use "infinite" for no limit'),
 );
 
-/** Converts a time limit as in sbatch(1), --time, to whole minutes. `infinite` and `unlimited` give Infinity. */
-export function minutesOf(text: string): number {
-  if (!/^\d/.test(text)) return Number.POSITIVE_INFINITY;
-  const numbers = text.split(/[-:]/).map(Number);
-  // Without days, one or two numbers begin with the minutes, and three begin with the hours.
-  const leading = numbers.length === 3 ? [0] : [0, 0];
-  const [days = 0, hours = 0, minutes = 0, seconds = 0] = text.includes('-')
-    ? numbers
-    : [...leading, ...numbers];
-  return (days * 24 + hours) * 60 + minutes + Math.ceil(seconds / 60);
-}
-
 const ownOptions = /^(nodes|default|maxtime|state|partitionname)$/i;
 /** A partition (slurm.conf(5)): a set of machines, and the limits for jobs on them. */
 const partition = z.strictObject({

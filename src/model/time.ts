@@ -29,3 +29,21 @@ export function isNear(oneMs: number, otherMs: number, limitMs: number): boolean
 /** The timestamp at which a day such as `2027-09-30` begins in UTC. @throws RangeError for any other text */
 export const startOfDayMs = (date: string): number =>
   Temporal.PlainDate.from(date).toZonedDateTime('UTC').epochMilliseconds;
+
+/** When a running job reaches its time limit, from squeue's Unix times. 0 if it has none: SLURM then expects it to run for a year. */
+export function limitAtMsFrom(startS = '', endS = ''): number {
+  const hasLimit = Number(endS) - Number(startS) < 365 * 86_400;
+  return hasLimit ? 1000 * Number(endS) : 0;
+}
+
+/** Converts a time limit as in sbatch(1), --time, to whole minutes. `infinite` and `unlimited` give Infinity. */
+export function minutesOf(text: string): number {
+  if (!/^\d/.test(text)) return Number.POSITIVE_INFINITY;
+  const numbers = text.split(/[-:]/).map(Number);
+  // Without days, one or two numbers begin with the minutes, and three begin with the hours.
+  const leading = numbers.length === 3 ? [0] : [0, 0];
+  const [days = 0, hours = 0, minutes = 0, seconds = 0] = text.includes('-')
+    ? numbers
+    : [...leading, ...numbers];
+  return (days * 24 + hours) * 60 + minutes + Math.ceil(seconds / 60);
+}

@@ -20,6 +20,13 @@ const job = z.object({
   submittedAtMs: count,
   /** 0 if the job has not started. */
   startedAtMs: count,
+  /** The number of its own that each task of an array has. */
+  rawId: z.string().default(''),
+  gpus: count.default(0),
+  /** When a running job reaches its time limit; 0 without one. */
+  limitAtMs: count.default(0),
+  /** `reason` in plain words. */
+  note: z.string().default(''),
 });
 /** The resources allocated to jobs on one machine, and what new jobs can get there. */
 const allocation = z.object({
@@ -28,6 +35,10 @@ const allocation = z.object({
   memoryMib: count,
   gpus: count,
   free: z.object({ cores: count, memoryMib: count, gpus: count }).optional(),
+  /** What all jobs together can get. */
+  offered: z.object({ cores: count, memoryMib: count }).optional(),
+  /** Why the machine takes no new jobs; empty if it does. */
+  whyClosed: z.string().optional(),
 });
 const kubernetesNode = z.object({ name: z.string(), ready: z.boolean(), pods: z.array(z.string()) });
 /** `owner` is a user or a project; empty in an administrator's namespace. */

@@ -2,8 +2,8 @@
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { Overview } from '../api/overview.ts';
-import { type Me, staleMs, useAnswer, useOverview, useRoute } from './data.ts';
-import { State } from './parts.tsx';
+import { type Me, signOut, staleMs, useAnswer, useOverview, useRoute } from './data.ts';
+import { Advice, State } from './parts.tsx';
 import { ago } from './texts.ts';
 import { History } from './views/history.tsx';
 import { Job } from './views/job.tsx';
@@ -12,14 +12,16 @@ import { Machine, Machines } from './views/machines.tsx';
 import { Summary, verdicts } from './views/overview.tsx';
 import { People } from './views/people.tsx';
 import { Pods } from './views/pods.tsx';
+import { restart, SignIn } from './views/sign-in.tsx';
 
-const views = {
-  '': 'Overview',
-  jobs: 'Jobs',
-  pods: 'Pods',
-  machines: 'Machines',
-  people: 'People',
-  history: 'History',
+/** By their path. `help` is the view's page in docs/. */
+const views: Readonly<Record<string, { readonly title: string; readonly help: string }>> = {
+  '': { title: 'Overview', help: 'first-jobs#start-a-notebook' },
+  jobs: { title: 'Jobs', help: 'first-jobs' },
+  pods: { title: 'Pods', help: 'kubernetes' },
+  machines: { title: 'Machines', help: 'machines' },
+  people: { title: 'People', help: 'users' },
+  history: { title: 'History', help: 'cluster' },
 };
 
 function View({
@@ -49,15 +51,64 @@ function View({
     case 'history':
       return <History query={query} />;
     default:
-      return <Summary query={query} overview={overview} />;
+      return <Summary query={query} overview={overview} me={me} />;
   }
 }
 
-function Page() {
-  const route = useRoute();
-  const { overview, heardAtMs } = useOverview();
-  const { reply: me = { name: '', role: 'viewer', account: '' } } = useAnswer<Me>('me', {}, 60_000);
+function Reader({ me: { name, account, role, hasSession } }: { readonly me: Me }) {
+  return (
+    <>
+      {(role !== 'viewer' || account !== '') && <strong id="me">{account || name}</strong>}
+      {hasSession && (
+        <button
+          type="button"
+          class="link"
+          onClick={() => signOut().then(restart, ({ message }: Error) => alert(message))}
+        >
+          Sign out
+        </button>
+      )}
+    </>
+  );
+}
+
+function Header({
+  overview,
+  me,
+  view,
+}: {
+  readonly overview: Overview | undefined;
+  readonly me: Me | undefined;
+  readonly view: string;
+}) {
   const hasKubernetes = overview?.members.some(({ services }) => services.some(({ name }) => name === 'k3s'));
+  return (
+    <header>
+      <div class="bar">
+        <h1>{overview?.cluster ?? 'ClusterOS'}</h1>
+        {overview && <State word={overview.verdict}>{verdicts[overview.verdict]}</State>}
+        <span class="bar end">
+          <span class="quiet wide">{overview && `reported by ${overview.reporter}`}</span>
+          {overview && me && <Reader me={me} />}
+          <a href={`/docs/${views[view]?.help ?? 'first-jobs'}`}>Help</a>
+        </span>
+      </div>
+      <nav aria-label="Views">
+        {Object.entries(views)
+          .filter(([path]) => path !== 'pods' || hasKubernetes)
+          .map(([path, { title }]) => (
+            <a key={path} href={`#/${path}`} aria-current={view === path && 'page'}>
+              {title}
+            </a>
+          ))}
+      </nav>
+    </header>
+  );
+}
+
+function Cluster({ route }: { readonly route: URL }) {
+  const { overview, heardAtMs, refusal } = useOverview();
+  const { reply: me } = useAnswer<Me>('me', {}, 20_000, refusal);
   const title = overview ? `${verdicts[overview.verdict]}: ${overview.cluster}` : 'ClusterOS';
   useEffect(() => {
     document.title = title;
@@ -65,25 +116,7 @@ function Page() {
   useEffect(() => void scrollTo(0, 0), [route.pathname]);
   return (
     <>
-      <header>
-        <div class="bar">
-          <h1>{overview?.cluster ?? 'ClusterOS'}</h1>
-          {overview && <State word={overview.verdict}>{verdicts[overview.verdict]}</State>}
-          <span class="quiet end wide">
-            {overview && `reported by ${overview.reporter}`}
-            {(me.role !== 'viewer' || me.account !== '') && `, signed in as ${me.name}`}
-          </span>
-        </div>
-        <nav aria-label="Views">
-          {Object.entries(views)
-            .filter(([path]) => path !== 'pods' || hasKubernetes)
-            .map(([path, text]) => (
-              <a key={path} href={`#/${path}`} aria-current={route.pathname.split('/')[1] === path && 'page'}>
-                {text}
-              </a>
-            ))}
-        </nav>
-      </header>
+      <Header overview={overview} me={me} view={route.pathname.split('/')[1] ?? ''} />
       <main>
         {Date.now() - heardAtMs > staleMs && (
           <p id="stale" role="status">
@@ -91,13 +124,24 @@ function Page() {
             member.
           </p>
         )}
-        {overview ? (
+        {overview && me ? (
           <View route={route} overview={overview} me={me} />
         ) : (
-          <p class="quiet">Connecting to the agent…</p>
+          <p id="waiting" class="card">
+            <Advice text={refusal ?? 'Connecting to the agent…'} />
+          </p>
         )}
       </main>
     </>
+  );
+}
+
+function Page() {
+  const route = useRoute();
+  return route.pathname === '/sign-in' ? (
+    <SignIn key={route.search} query={route.searchParams} />
+  ) : (
+    <Cluster route={route} />
   );
 }
 

@@ -22,6 +22,7 @@ const tones: Readonly<Record<string, string>> = {
   drained: 'warn',
   starting: 'warn',
   pending: 'warn',
+  waiting: 'warn',
   running: 'active',
   completing: 'active',
   warn: 'warn',

@@ -51,6 +51,24 @@ function onTerminal([program = '', ...args]: readonly string[], what: string): v
     throw BootError.failed(`cannot ${what}`, 'fix the problem above, and run "clusterctl leave" again');
 }
 
+const progressIntervalMs = 5000;
+const removalTimeoutMs = 3600_000;
+
+/** Runs apt or dpkg. Their hundreds of lines matter only if they fail. */
+async function quietly([program = '', ...args]: readonly string[], say: Departure['say']): Promise<void> {
+  const timer = setInterval(say, progressIntervalMs, 'still removing packages');
+  const options = { timeoutMs: removalTimeoutMs, env: { DEBIAN_FRONTEND: 'noninteractive' } };
+  const { exitCode, stdout, stderr } = await host
+    .run(program, args, options)
+    .finally(() => clearInterval(timer));
+  if (exitCode === 0) return;
+  for (const line of (stderr || stdout).trim().split('\n').slice(-10)) say(line);
+  throw BootError.failed(
+    'cannot remove the packages',
+    'fix the problem above, and run "clusterctl leave" again',
+  );
+}
+
 /** Returns those of `names` that no other package needs. Marks them as installed automatically. */
 async function unneeded(names: readonly string[]): Promise<readonly string[]> {
   const installed = await installedOn(host);
@@ -82,8 +100,8 @@ async function removePackages(configDir: string, say: (text: string) => void): P
   if (unused.length === 0) return;
   say(`Removing the ${unused.length} packages that ClusterOS has installed.`);
   const purged = unused.filter(name => ofSetup.includes(name));
-  onTerminal([...aptGet, 'remove', ...unused], 'remove the packages');
-  if (purged.length > 0) onTerminal(['dpkg', '--purge', ...purged], 'purge the packages');
+  await quietly([...aptGet, 'remove', ...unused], say);
+  if (purged.length > 0) await quietly(['dpkg', '--purge', ...purged], say);
   // The package leaves this unit behind. systemctl fails if there is none.
   for (const verb of unused.includes('nfs-common') ? ['stop', 'reset-failed'] : [])
     await host.run('systemctl', [verb, 'run-rpc_pipefs.mount'], { timeoutMs: commandTimeoutMs });

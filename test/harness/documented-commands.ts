@@ -115,6 +115,11 @@ export const runBy = {
   'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl member share set --tag use=course --gpu-shards 4'],
   'faults/people/guide-scripts.test.ts': ['Offer modules'],
   'faults/gpu/fair-part.test.ts': ['Let an account expire', 'Reserve a machine'],
+  'faults/people/notebooks.test.ts': [
+    'Open the page without Tailscale',
+    'clusterctl user sign-in',
+    'clusterctl user access disallow NETWORK',
+  ],
   'faults/people/sharing.test.ts': [
     'Share the cluster fairly',
     'sacctmgr modify qos normal set MaxSubmitJobsPerUser=NUMBER',

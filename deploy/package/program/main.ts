@@ -1,4 +1,4 @@
-// Entry point of the executable. Each command in /usr/bin is a link to the executable, and the link name determines which program runs.
+// The first module of the executable. Each command in /usr/bin is a link to the executable, and the link name determines which program runs.
 import { basename } from 'node:path';
 import { programs } from './names.ts';
 

@@ -29,10 +29,11 @@ import { compareCopies, useCopy } from '../handlers/home-copies.ts';
 import { planRepair, repairVolume } from '../handlers/home-repair.ts';
 import { checkDisk, homeUsageOf, moveDisk, repairProject } from '../handlers/homes.ts';
 import { invite, tailnetGrants } from '../handlers/invite.ts';
-import { getJob, getLoad, listJobs } from '../handlers/job-reports.ts';
+import { getJob, getJobProgress, getLoad, listJobs } from '../handlers/job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from '../handlers/leader.ts';
 import { acceptGpus, changeApproval, removeMember, showMember, tagMember } from '../handlers/members.ts';
+import { listNotebooks, startNotebook } from '../handlers/notebooks.ts';
 import { cancelOperation } from '../handlers/operations.ts';
 import { addPackages, listPackages, removePackages } from '../handlers/packages.ts';
 import { checkReports } from '../handlers/reports.ts';
@@ -49,7 +50,7 @@ import { backup, restore } from '../handlers/state-backup.ts';
 import { createTailnetKey, keepTailnetClient } from '../handlers/tailnet-keys.ts';
 import { planUpgrade, startUpgrade, steerUpgrade } from '../handlers/upgrade.ts';
 import { pastUse } from '../handlers/usage.ts';
-import { addUser, listUsers, removeUser } from '../handlers/users.ts';
+import { addUser, createSignIn, listUsers, removeUser } from '../handlers/users.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
 import { authorise, type Caller } from '../request/caller.ts';
@@ -65,7 +66,7 @@ const jobReports = new ConcurrencyLimit(2 * viewerForwardsMax);
 const watches = new ConcurrencyLimit(viewerWatchesMax);
 
 /**
- * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work
+ * The required role and the handler for each request. Viewers can only read state, start their own notebooks and cancel their own jobs. Operators can also move work
  * between machines. Only administrators can change the membership, settings or keys, or read a secret.
  */
 export const requests: {
@@ -98,6 +99,10 @@ export const requests: {
   GetLoad: ['viewer', jobReports.calls(getLoad)],
   // These handlers check who is asking.
   GetJob: ['viewer', jobReports.calls(getJob)],
+  GetJobProgress: ['viewer', jobReports.calls(getJobProgress)],
+  ListNotebooks: ['viewer', jobReports.calls(listNotebooks)],
+  StartNotebook: ['viewer', forwards.calls(startNotebook)],
+  CreateSignIn: ['viewer', forwards.calls(createSignIn)],
   ListVersions: ['viewer', forwards.calls(listVersions)],
   ListBackups: ['viewer', forwards.calls(listBackups)],
   RestoreFiles: ['viewer', forwards.calls(restoreFiles)],

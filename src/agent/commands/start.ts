@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { type Logger, pino } from 'pino';
 import { version } from '../../api/version.ts';
 import { type Host, realHost } from '../../host/host.ts';
@@ -27,6 +28,7 @@ import { readClusterKey } from '../identity/cluster-key.ts';
 import { ClusterKeys } from '../identity/cluster-keys.ts';
 import { loadIdentity, raiseEpoch, recordSignerOf } from '../identity/identity.ts';
 import { hasOwnKeys, openKeyFiles } from '../identity/key-files.ts';
+import { SignIns } from '../identity/sign-ins.ts';
 import { KeyFollower } from '../key-follower.ts';
 import { recordHistory } from '../leader/history.ts';
 import { runOperations } from '../leader/operation-runner.ts';
@@ -183,6 +185,7 @@ async function startAgent(
   const admin = {
     agent,
     keys,
+    signIns: await SignIns.open(agent, config.values.dataDir),
     copies,
     host,
     peers,
@@ -197,6 +200,8 @@ async function startAgent(
 function settleIn(): void {
   // Write the compile cache now, so that the next start can use it even if this process is killed.
   flushCompileCache();
+  // The agent mostly waits, so V8's optimising compilers would cost 10 MB and save little. Set any earlier, this would invalidate all code caches.
+  setFlagsFromString('--no-turbofan --no-maglev');
   setInterval(trimMemory, trimIntervalMs).unref();
 }
 

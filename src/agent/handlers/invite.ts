@@ -14,6 +14,7 @@ import { isHere } from '../../model/drains.ts';
 import { settingsIn as homeSettingsIn } from '../../model/home.ts';
 import { installLine } from '../../model/install-line.ts';
 import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
+import { notebookPorts } from '../../model/notebooks.ts';
 import { settingsIn as packageSettingsIn } from '../../model/packages.ts';
 import { mpiPackages } from '../../model/releases.ts';
 import { settingsOf as slurmSettingsOf, wantsAccounting } from '../../model/slurm.ts';
@@ -95,7 +96,8 @@ export const invite: Handler<'Invite'> = async (admin, request) => {
 export const tailnetGrants: Handler<'GetTailnetGrants'> = async ({ agent, tailnetTag }) => {
   if (tailnetTag === undefined) throw rejected('no-tailnet', 'this cluster does not use Tailscale');
   const ips = agent.view().nodes.flatMap(({ ip }) => ip || []);
-  return { grants: grantsFor([tailnetTag, ...ips.toSorted()], [22, remotePort, apiPort, nodePorts]) };
+  const ports = [22, remotePort, apiPort, `${notebookPorts.first}-${notebookPorts.last}`, nodePorts];
+  return { grants: grantsFor([tailnetTag, ...ips.toSorted()], ports) };
 };
 
 /** Describes the cluster to a machine with a valid ticket, without spending the ticket. */

@@ -5,11 +5,13 @@ import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.t
 import { service } from '../../integrations/slurm/names.ts';
 import type { Circumstances, Explanation } from '../../integrations/slurm/reports/explain.ts';
 import { explain, stranded } from '../../integrations/slurm/reports/explain.ts';
+import { summed } from '../../integrations/slurm/reports/job-samples.ts';
 import { isShared } from '../../model/folders.ts';
 import { storageInUse } from '../../model/home.ts';
-import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId } from '../../model/jobs.ts';
+import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId, jobSortKeys } from '../../model/jobs.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
-import { minutesOf, settingsOf } from '../../model/slurm.ts';
+import { settingsOf } from '../../model/slurm.ts';
+import { minutesOf } from '../../model/time.ts';
 import { hasExpired, settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
@@ -21,6 +23,10 @@ import { askHolder } from './workload.ts';
 
 /** The figures of a node that takes longer are left out. */
 const nodeTimeoutMs = 3000;
+const usualLines = 20;
+const followedLines = 300;
+/** A page that follows a job asks every two seconds, but where the job runs and writes rarely changes. */
+const factsLifeMs = 15_000;
 /** SLURM expects a job without a time limit to run for a year. */
 const estimateMsMax = 300 * 86_400_000;
 
@@ -35,7 +41,11 @@ const askController = <Name extends RequestName>(
 
 export const listJobs: Handler<'ListJobs'> = async (admin, request) => {
   const { data } = jobFilterShape.safeParse(request);
-  if (!data) throw invalid('bad-request', `invalid filter: the state must be one of ${jobGroups.join(', ')}`);
+  if (!data)
+    throw invalid(
+      'bad-request',
+      `invalid filter: the state must be one of ${jobGroups.join(', ')}, and the order one of ${jobSortKeys.join(', ')}`,
+    );
   return await askController(admin, 'slurm.jobs', data);
 };
 
@@ -47,7 +57,12 @@ const onlineNodes = ({ agent }: AdminContext, names: readonly string[]): ViewNod
     agent.view().nodes.filter(({ name, state }) => name === wanted && state !== 'dead' && state !== 'left'),
   );
 
-async function outputAt(admin: AdminContext, { uid, nodes }: JobFacts, path: string): Promise<JobOutput> {
+async function outputAt(
+  admin: AdminContext,
+  { uid, nodes }: JobFacts,
+  path: string,
+  lines: number,
+): Promise<JobOutput> {
   // A lost node would keep the caller waiting, and any member can read the shared folders.
   const isEverywhere = isShared(path) && storageInUse(admin.agent.view()) !== 'none';
   const own = isEverywhere ? [admin.agent.view().self.name] : [];
@@ -57,11 +72,24 @@ async function outputAt(admin: AdminContext, { uid, nodes }: JobFacts, path: str
   );
   try {
     const candidates = onlineNodes(admin, [...own, ...nodes.slice(0, 1)]);
-    return { path, ...(await askFirst(admin, candidates, offline, 'slurm.jobOutput', { uid, path })).answer };
+    return {
+      path,
+      ...(await askFirst(admin, candidates, offline, 'slurm.jobOutput', { uid, path, lines })).answer,
+    };
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     return { path, problem: error.message };
   }
+}
+
+/** @param signer the UID in the request's credential, if it has one */
+function outputsOf(admin: AdminContext, job: JobFacts, lines: number, signer?: number): Promise<JobOutput[]> {
+  const { role, account } = admin.caller;
+  const mayRead = role === 'administrator' || signer === job.uid || (account !== '' && account === job.user);
+  const problem = `only ${job.user} and administrators may read it`;
+  return Promise.all(
+    job.outputs.map(path => (mayRead ? outputAt(admin, job, path, lines) : { path, problem })),
+  );
 }
 
 async function gpuUseOf(admin: AdminContext, { gpus, nodes, rawId }: JobFacts) {
@@ -103,41 +131,52 @@ function circumstancesOf(view: ClusterView, job: JobFacts, hasEstimate: boolean)
   };
 }
 
-export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
-  const { caller, host, agent } = admin;
+/** @throws Refusal */
+async function factsOf(admin: AdminContext, id: string): Promise<JobFacts> {
   if (!jobId.safeParse(id).success)
     throw invalid(
       'bad-request',
       `invalid job ID "${id}": use a number such as 17, or 17_4 for a task of an array`,
     );
-  const uid = credential === '' ? undefined : await signerOf(host, credential, { outputOf: id });
   const job = await askController(admin, 'slurm.job', { id });
-  const view = agent.view();
-  const { accounting, keepJobsMinutes } = settingsOf(view.settings.slurm);
+  if (job) return job;
+  const { accounting } = settingsOf(admin.agent.state.settings.slurm);
   const forgotten = accounting.enabled
     ? ''
     : '. Without accounting, SLURM forgets a job five minutes after its end';
-  if (!job) throw notFound('unknown-job', `job ${id} not found${forgotten}`);
-  const mayRead =
-    caller.role === 'administrator' ||
-    uid === job.uid ||
-    (caller.account !== '' && caller.account === job.user);
+  throw notFound('unknown-job', `job ${id} not found${forgotten}`);
+}
+
+const followed = new Map<string, JobFacts>();
+
+export const getJobProgress: Handler<'GetJobProgress'> = async (admin, { id }) => {
+  const job = followed.get(id) ?? (await factsOf(admin, id));
+  if (!followed.has(id) && groupOf(job.state) === 'running') {
+    followed.set(id, job);
+    setTimeout(() => followed.delete(id), factsLifeMs).unref();
+  }
+  // The samples of a node that does not answer are left out.
+  const asked = onlineNodes(admin, job.nodes).map(node =>
+    askMember(admin, node, 'slurm.jobSamples', { id: job.rawId }, nodeTimeoutMs).catch(() => []),
+  );
+  const [outputs, nodes] = await Promise.all([outputsOf(admin, job, followedLines), Promise.all(asked)]);
+  const samples = summed(nodes).map(({ ageMs, ...use }) => ({ ...use, atMs: admin.agent.wallMs - ageMs }));
+  return { samples, outputs };
+};
+
+export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
+  const { host, agent } = admin;
+  const uid = credential === '' ? undefined : await signerOf(host, credential, { outputOf: id });
+  const job = await factsOf(admin, id);
+  const view = agent.view();
+  const { keepJobsMinutes } = settingsOf(view.settings.slurm);
   const isWaiting = groupOf(job.state) === 'waiting';
   const hasEstimate = isWaiting && job.startedAtMs > 0 && job.startedAtMs - agent.wallMs < estimateMsMax;
   const elapsedMs =
     isWaiting || job.startedAtMs === 0
       ? 0
       : Math.max(0, Math.round((job.endedAtMs || agent.wallMs) - job.startedAtMs));
-  const [outputs, gpuUse] = await Promise.all([
-    Promise.all(
-      job.outputs.map(path =>
-        mayRead
-          ? outputAt(admin, job, path)
-          : { path, problem: `only ${job.user} and administrators may read it` },
-      ),
-    ),
-    gpuUseOf(admin, job),
-  ]);
+  const [outputs, gpuUse] = await Promise.all([outputsOf(admin, job, usualLines, uid), gpuUseOf(admin, job)]);
   const { shortage: _shortage, ...facts } = job;
   return {
     ...facts,

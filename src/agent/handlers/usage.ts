@@ -18,7 +18,9 @@ export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
     view.storage.volume ? read(homeUsageOf(admin, true)) : undefined,
   ]);
   const users = settingsIn(view)?.users ?? [];
-  const people = [...new Set([...users.map(({ name }) => name), ...hours.map(({ user }) => user)])].map(
+  // Otherwise, our own test jobs would make root a person.
+  const active = hours.filter(({ user, coreHours }) => user !== 'root' || coreHours >= 1);
+  const people = [...new Set([...users.map(({ name }) => name), ...active.map(({ user }) => user)])].map(
     user => {
       const home = users.find(({ name }) => name === user)?.home;
       const homeBytes = homes?.folders.find(({ name }) => name === home)?.bytes ?? -1;

@@ -92,6 +92,9 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
       coresFree: allocated?.free?.cores ?? 0,
       memoryFreeMib: allocated?.free?.memoryMib ?? 0,
       gpusFree: allocated?.free?.gpus ?? 0,
+      coresOffered: allocated?.offered?.cores ?? 0,
+      memoryOfferedMib: allocated?.offered?.memoryMib ?? 0,
+      whyClosed: allocated ? (allocated.whyClosed ?? '') : 'the machine takes no jobs',
       kubernetes: node ? (node.ready ? 'ready' : 'not-ready') : '',
       pods: node?.pods ?? [],
     };

@@ -114,7 +114,7 @@ async function answerTo(
   if (!answer) {
     if (!isRead && Object.hasOwn(routes, path))
       return { ...linePage(405, 'method not allowed; use GET or HEAD'), headers: { Allow: 'GET, HEAD' } };
-    const pages = Object.keys(routes).filter(each => !each.includes('/api/'));
+    const pages = Object.keys(routes).filter(each => !/\/(api|docs)\//.test(each));
     return linePage(404, `not found; available: ${pages.join(', ')}`);
   }
   try {

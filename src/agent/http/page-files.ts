@@ -1,25 +1,26 @@
-// Builds the web page from src/page at its first use. That folder is not packaged, so the package has a module with the finished files
-// instead (deploy/package/page-module.ts).
-import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+// The files of the web page. The package has them ready in the executable. An agent that runs from a checkout builds them at first use.
+import { getAsset, isSea } from 'node:sea';
 
-export type PageFiles = Readonly<Record<'page.html' | 'page.css' | 'page.js', string>>;
+/** The pages in docs/ that the views link to, and those that these link to most. */
+export const documentNames = [
+  'first-jobs',
+  'cluster',
+  'machines',
+  'users',
+  'files',
+  'software',
+  'slurm',
+  'kubernetes',
+  'troubleshooting',
+  'security',
+] as const;
 
-const folder = fileURLToPath(new URL('../../page', import.meta.url));
-let built: Promise<PageFiles> | undefined;
+export type PageFile = 'page.html' | 'page.css' | 'page.js' | `${(typeof documentNames)[number]}.html`;
 
-async function buildPage(): Promise<PageFiles> {
-  const { build } = await import('esbuild');
-  const bundled = async (entry: string) => {
-    const options = { entryPoints: [entry], absWorkingDir: folder, bundle: true, minify: true, write: false };
-    return (await build({ ...options, format: 'esm' })).outputFiles?.[0]?.text ?? '';
-  };
-  return {
-    'page.html': await readFile(`${folder}/page.html`, 'utf8'),
-    'page.css': await bundled('./page.css'),
-    'page.js': await bundled('./page.tsx'),
-  };
+let built: Promise<ReadonlyMap<string, string>> | undefined;
+
+export async function pageFile(name: PageFile): Promise<string> {
+  if (isSea()) return getAsset(name, 'utf8');
+  built ??= import('./build-page.ts').then(({ buildPage }) => buildPage(documentNames));
+  return (await built).get(name) ?? '';
 }
-
-/** Keyed by the file name that the browser requests. */
-export const pageFiles = (): Promise<PageFiles> => (built ??= buildPage());

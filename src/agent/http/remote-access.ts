@@ -1,15 +1,12 @@
-// Lets people use the web page and clusterctl from their own computers. Listens on this machine's tailnet address, but only while the
-// `access` list grants someone a role. Tailscale encrypts the connections, and tailscaled identifies the caller, so no passwords
-// are needed. Browsers and clusterctl member share one port. The agent can distinguish between them because only clusterctl sends the HTTP/2
-// preface (RFC 9113, section 3.4).
+// Lets people use the web page and clusterctl from their own computers. Listens on this member's cluster address, but only while the `access`
+// list grants someone a role, or a network may sign in. callers.ts says who is asking. Browsers and clusterctl share one port. The agent can
+// distinguish between them because only clusterctl sends the HTTP/2 preface (RFC 9113, section 3.4).
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
 import { createServer, type Socket } from 'node:net';
 import { remotePort } from '../../api/limits.ts';
 import { apiMethods } from '../../api/proto.ts';
-import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
-import { accessRoles, grantFor, service, settingsOf } from '../../model/access.ts';
-import { hostOf } from '../address.ts';
+import { type AccessSettings, accessRoles, service, settingsOf } from '../../model/access.ts';
+import { hostOf, isLoopbackAddress } from '../address.ts';
 import { adminHandlers, requests } from '../admin/requests.ts';
 import { type Guard, guardedServer } from '../guarded-server.ts';
 import {
@@ -22,17 +19,17 @@ import {
   usersSocketsMax,
 } from '../limits.ts';
 import { Pace } from '../pacing.ts';
-import { anonymousUserOn, authorise, type Caller } from '../request/caller.ts';
+import { authorise, type Caller } from '../request/caller.ts';
 import type { AdminContext, AdminMethod } from '../request/handler.ts';
-import { denied } from '../request/refusal.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
+import { isOnPageNetwork, tailnetCallerAt } from './callers.ts';
 import { httpHandler, type Routes } from './listener.ts';
 
 export interface RemoteAccessOptions {
   readonly admin: AdminContext;
-  readonly tailnet: Pick<TailnetWatcher, 'ip' | 'ownerOf'>;
-  /** Returns the page routes, which use `callerOf` to identify each caller. */
-  readonly routes: (callerOf: (request: IncomingMessage) => Promise<Caller>) => Routes;
+  /** Undefined if the agent does not use a tailnet. Then only browsers are served. */
+  readonly tailnet: Pick<TailnetWatcher, 'ip' | 'ownerOf'> | undefined;
+  readonly routes: Routes;
 }
 
 interface Open {
@@ -84,28 +81,12 @@ export class RemoteAccess {
     this.#open?.close();
   }
 
-  /** Identifies the caller at a tailnet address. @throws Refusal if the caller has no access */
-  async callerAt(ip: string): Promise<Caller> {
-    const { tailnet, admin } = this.#options;
-    const { agent } = admin;
-    const member = agent.records().find(({ address }) => hostOf(address) === ip);
-    // Any user on a member's machine, not just the device owner, can connect from this address.
-    if (member) return anonymousUserOn(agent.nameOf(member.id));
-    const owner = await tailnet.ownerOf(ip).catch((error: unknown) => {
-      if (!(error instanceof LocalApiError)) throw error;
-      throw denied(`tailscaled could not identify ${ip}: ${error.message}`);
-    });
-    if (!owner) throw denied(`${ip} is not a device in this tailnet`);
-    // A member without the tag has an owner, and more addresses than the one in its record.
-    const sameDevice = agent.records().find(({ facts }) => facts.tailnetDevice === owner.stableId);
-    if (sameDevice) return anonymousUserOn(agent.nameOf(sameDevice.id));
-    const grant = grantFor(settingsOf(agent.state.settings[service]), owner);
-    const name = owner.login || owner.name;
-    const grantee = owner.login || owner.tags[0] || owner.name;
-    if (grant) return { name, grantee, role: grant.role, account: grant.account ?? '' };
-    throw denied(
-      `${name} does not have access to this cluster: ask an administrator to run "clusterctl user access grant ${grantee} viewer"`,
-    );
+  /** Empty if nobody has access. */
+  #addressFor({ entries, networks }: AccessSettings): string {
+    const { admin, tailnet } = this.#options;
+    if (tailnet) return entries.length + networks.length > 0 ? tailnet.ip : '';
+    const ip = networks.length > 0 ? hostOf(admin.agent.options.address) : '';
+    return isLoopbackAddress(ip) ? '' : ip;
   }
 
   /** Opens and closes the server when the settings or this machine's address change. */
@@ -114,8 +95,7 @@ export class RemoteAccess {
     /** Returns the settings version and the IP address to listen on. The address is empty if nobody has access. */
     const situation = () => {
       const settings = agent.state.settings[service];
-      const ip = settingsOf(settings).entries.length > 0 ? this.#options.tailnet.ip : '';
-      return { ip, version: settings?.version };
+      return { ip: this.#addressFor(settingsOf(settings)), version: settings?.version };
     };
     let former: ReturnType<typeof situation> = { ip: '', version: undefined };
     while (!this.#isClosed) {
@@ -137,26 +117,28 @@ export class RemoteAccess {
 
   #report({ message }: Error): undefined {
     const { events } = this.#options.admin.agent;
-    events.report('access.failed', `users cannot reach this member over the tailnet: ${message}`, {
+    events.report('access.failed', `users cannot reach the page of this member: ${message}`, {
       level: 'warn',
     });
   }
 
   async #listen(ip: string): Promise<Open> {
-    const callerOf = (remote = '') => this.callerAt(remote);
+    const { admin, tailnet, routes } = this.#options;
+    const callerOf = (remote = '') => tailnetCallerAt(admin, tailnet, remote);
     /** The position of the caller's role in `accessRoles`, or -1 if the caller has no access. */
     const rankOf = (remote: string | undefined) =>
       callerOf(remote).then(
         ({ role }) => accessRoles.indexOf(role),
         () => -1,
       );
-    const http = httpHandler(this.#options.routes(({ socket }) => callerOf(socket.remoteAddress)));
+    const http = httpHandler(routes);
     const clients = new Map<string | undefined, Client>();
     const sockets = new Map<Socket, number>();
     const accept = async (socket: Socket) => {
       const remote = socket.remoteAddress;
       const others = [...sockets.keys()].filter(each => each.remoteAddress === remote);
-      if (others.length >= userSocketsMax) {
+      const isStranger = !tailnet && !isOnPageNetwork(admin, remote ?? '');
+      if (isStranger || others.length >= userSocketsMax) {
         socket.destroy();
         return;
       }
@@ -168,10 +150,7 @@ export class RemoteAccess {
       if (first === undefined || socket.destroyed) return;
       sockets.set(socket, rank);
       socket.setTimeout(0);
-      const client = clients.getOrInsertComputed(
-        remote,
-        () => new Client(this.#options.admin, () => callerOf(remote)),
-      );
+      const client = clients.getOrInsertComputed(remote, () => new Client(admin, () => callerOf(remote)));
       if (!first.toString('latin1').startsWith('PRI ')) {
         http(socket, client.pace);
         return;

@@ -11,12 +11,13 @@ import { wireEvent } from '../handlers/events.ts';
 import { httpBodyBytesMax, overviewPagesMax, streamTimeoutMs } from '../limits.ts';
 import type { Caller } from '../request/caller.ts';
 import type { AdminContext, AdminMethod } from '../request/handler.ts';
-import { invalid, Refusal } from '../request/refusal.ts';
+import { denied, invalid, Refusal } from '../request/refusal.ts';
 import { complete } from '../request/replies.ts';
-import { linePage, type Page, type Routes } from './listener.ts';
+import { isOnPageNetwork, sessionIn } from './callers.ts';
+import { linePage, type Page, type Answer as Route, type Routes } from './listener.ts';
 import { type Metric, metricsText } from './metrics.ts';
 import type { OverviewFeed } from './overview.ts';
-import { type PageFiles, pageFiles } from './page-files.ts';
+import { documentNames, type PageFile, pageFile } from './page-files.ts';
 
 export interface Site {
   readonly admin: AdminContext;
@@ -41,8 +42,33 @@ const securityHeaders = {
 
 const page = (type: string, body: string): Page => ({ status: 200, type, body, headers: securityHeaders });
 
-const file = (name: keyof PageFiles, type: string) => async () =>
-  page(`${type}; charset=utf-8`, (await pageFiles())[name]);
+const jsonPage = (value: unknown) => page('application/json', JSON.stringify(value));
+
+const file = (name: PageFile, type: string) => async () =>
+  page(`${type}; charset=utf-8`, await pageFile(name));
+
+/** What a browser needs before it has signed in. None of it says anything about the cluster. */
+function openAnswers(
+  admin: AdminContext,
+): Readonly<Record<string, (request: IncomingMessage) => Promise<Page>>> {
+  return {
+    '/': file('page.html', 'text/html'),
+    '/page.css': file('page.css', 'text/css'),
+    '/page.js': file('page.js', 'text/javascript'),
+    ...Object.fromEntries(documentNames.map(name => [`/docs/${name}`, file(`${name}.html`, 'text/html')])),
+    'POST /api/sign-in': async request => {
+      const { remoteAddress: ip = '' } = request.socket;
+      if (!isOnPageNetwork(admin, ip))
+        throw denied(
+          `nobody may sign in from ${ip}: ask an administrator to run "clusterctl user access allow NETWORK"`,
+        );
+      const { user, code } = await fieldsOf(request);
+      const session = await admin.signIns.signIn(user, code);
+      if (session) return jsonPage({ session });
+      throw denied('this link has been used, or is too old: run "clusterctl user sign-in" for a new one');
+    },
+  };
+}
 
 export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
   /** Handles a web page request the same way as a clusterctl request. */
@@ -50,14 +76,16 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     (method: AdminMethod): Answer =>
     async (caller, request) => {
       const reply = await answerTo({ ...admin, caller }, method, await fieldsOf(request));
-      return page('application/json', JSON.stringify(complete(apiMethods[method], reply)));
+      return jsonPage(complete(apiMethods[method], reply));
     };
   const answers: Readonly<Record<string, Answer>> = {
-    '/': file('page.html', 'text/html'),
-    '/page.css': file('page.css', 'text/css'),
-    '/page.js': file('page.js', 'text/javascript'),
     '/metrics': async () => page('text/plain; version=0.0.4; charset=utf-8', metricsText(await metrics())),
-    'POST /api/me': async caller => page('application/json', JSON.stringify(caller)),
+    'POST /api/me': async (caller, request) =>
+      jsonPage({ ...caller, hasSession: admin.signIns.userOf(sessionIn(request)) !== undefined }),
+    'POST /api/sign-out': async (_caller, request) => {
+      await admin.signIns.signOut(sessionIn(request));
+      return jsonPage({});
+    },
     '/api/overview': async (_caller, request, response) => {
       if (feed.pages >= overviewPagesMax)
         return linePage(
@@ -78,32 +106,49 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     'POST /api/past-use': api('GetUsage'),
     'POST /api/jobs': api('ListJobs'),
     'POST /api/job': api('GetJob'),
+    'POST /api/job-progress': api('GetJobProgress'),
+    'POST /api/notebooks': api('ListNotebooks'),
+    'POST /api/start-notebook': api('StartNotebook'),
     'POST /api/load': api('GetLoad'),
-    'POST /api/history': async () =>
-      page('application/json', JSON.stringify(admin.agent.state.history.map(wireEvent))),
+    'POST /api/history': async () => jsonPage(admin.agent.state.history.map(wireEvent)),
     'POST /api/drain': api('DrainMember'),
     'POST /api/resume': api('ResumeMember'),
     'POST /api/cancel': api('CancelJob'),
   };
-  const checked = (answer: Answer) => async (request: IncomingMessage, response: ServerResponse) => {
+  const open = Object.entries(openAnswers(admin)).map(([path, answer]) => {
+    const unlessDenied: Route = async request => {
+      await callerOf(request).catch((error: Refusal) => {
+        if (error.code !== status.UNAUTHENTICATED) throw error;
+      });
+      return await answer(request);
+    };
+    return [path, checked(unlessDenied)];
+  });
+  const closed = Object.entries(answers).map(([path, answer]) => [
+    path,
+    checked(async (request, response) => answer(await callerOf(request), request, response)),
+  ]);
+  return { ...Object.fromEntries([...open, ...closed]), '/healthz': async () => linePage(200, 'ok') };
+}
+
+/** Checks the host name, and turns a refusal into an HTTP status. */
+function checked(answer: Route): Route {
+  return async (request, response) => {
     const { host = '' } = request.headers;
     if (!isOwnName(host))
       return linePage(421, `unknown host name ${host}: use the IP address of this machine`);
     try {
-      return await answer(await callerOf(request), request, response);
+      return await answer(request, response);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       return linePage(httpStatuses[error.code] ?? 409, error.message);
     }
   };
-  return {
-    ...Object.fromEntries(Object.entries(answers).map(([path, answer]) => [path, checked(answer)])),
-    '/healthz': async () => linePage(200, 'ok'),
-  };
 }
 
 const httpStatuses: Readonly<Record<number, number>> = {
   [status.INVALID_ARGUMENT]: 400,
+  [status.UNAUTHENTICATED]: 401,
   [status.PERMISSION_DENIED]: 403,
   [status.NOT_FOUND]: 404,
   [status.UNAVAILABLE]: 503,
@@ -123,6 +168,15 @@ const fieldsShape = z.object({
   user: field,
   state: field,
   text: field,
+  sort: field,
+  code: field,
+  gpus: field,
+  folder: field,
+  minutes: z
+    .int()
+    .min(0)
+    .max(2 ** 31)
+    .default(0),
   offset: z.int().default(0),
   isWeek: z.boolean().default(false),
   /** A browser cannot sign. */

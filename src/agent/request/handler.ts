@@ -6,6 +6,7 @@ import type { Host } from '../../host/host.ts';
 import type { Agent } from '../agent.ts';
 import type { Finding } from '../doctor/finding.ts';
 import type { ClusterKeys } from '../identity/cluster-keys.ts';
+import type { SignIns } from '../identity/sign-ins.ts';
 import { changeFollowedMsMax, responseMarginMs } from '../limits.ts';
 import type { PeerCalls } from '../peers/calls.ts';
 import type { StateCopies } from '../replication/state-copies.ts';
@@ -15,6 +16,7 @@ export interface AdminContext {
   readonly agent: Agent;
   readonly peers: PeerCalls;
   readonly keys: ClusterKeys;
+  readonly signIns: SignIns;
   readonly host: Host;
   readonly diagnose: () => AsyncIterable<Finding>;
   readonly copies: StateCopies;

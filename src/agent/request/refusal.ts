@@ -20,6 +20,8 @@ export class Refusal extends Error {
 export const notFound = (reason: string, text: string) => new Refusal(status.NOT_FOUND, reason, text);
 export const invalid = (reason: string, text: string) => new Refusal(status.INVALID_ARGUMENT, reason, text);
 export const denied = (text: string) => new Refusal(status.PERMISSION_DENIED, 'no-access', text);
+/** The caller may sign in, but has not. */
+export const unauthenticated = (text: string) => new Refusal(status.UNAUTHENTICATED, 'not-signed-in', text);
 /** The request is not allowed in the current cluster state. */
 export const rejected = (reason: string, text: string) =>
   new Refusal(status.FAILED_PRECONDITION, reason, text);

@@ -11,6 +11,8 @@ import type { ConfigChange as _clusteros_v1_ConfigChange, ConfigChange__Output a
 import type { ConfigServiceClient as _clusteros_v1_ConfigServiceClient, ConfigServiceDefinition as _clusteros_v1_ConfigServiceDefinition } from './clusteros/v1/ConfigService.ts';
 import type { CopyUserFilesRequest as _clusteros_v1_CopyUserFilesRequest, CopyUserFilesRequest__Output as _clusteros_v1_CopyUserFilesRequest__Output } from './clusteros/v1/CopyUserFilesRequest.ts';
 import type { CopyUserFilesResponse as _clusteros_v1_CopyUserFilesResponse, CopyUserFilesResponse__Output as _clusteros_v1_CopyUserFilesResponse__Output } from './clusteros/v1/CopyUserFilesResponse.ts';
+import type { CreateSignInRequest as _clusteros_v1_CreateSignInRequest, CreateSignInRequest__Output as _clusteros_v1_CreateSignInRequest__Output } from './clusteros/v1/CreateSignInRequest.ts';
+import type { CreateSignInResponse as _clusteros_v1_CreateSignInResponse, CreateSignInResponse__Output as _clusteros_v1_CreateSignInResponse__Output } from './clusteros/v1/CreateSignInResponse.ts';
 import type { ExportStateRequest as _clusteros_v1_ExportStateRequest, ExportStateRequest__Output as _clusteros_v1_ExportStateRequest__Output } from './clusteros/v1/ExportStateRequest.ts';
 import type { ExportStateResponse as _clusteros_v1_ExportStateResponse, ExportStateResponse__Output as _clusteros_v1_ExportStateResponse__Output } from './clusteros/v1/ExportStateResponse.ts';
 import type { FilePlan as _clusteros_v1_FilePlan, FilePlan__Output as _clusteros_v1_FilePlan__Output } from './clusteros/v1/FilePlan.ts';
@@ -67,6 +69,8 @@ export interface ProtoGrpcType {
       ConfigService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_ConfigServiceClient> & { service: _clusteros_v1_ConfigServiceDefinition }
       CopyUserFilesRequest: MessageTypeDefinition<_clusteros_v1_CopyUserFilesRequest, _clusteros_v1_CopyUserFilesRequest__Output>
       CopyUserFilesResponse: MessageTypeDefinition<_clusteros_v1_CopyUserFilesResponse, _clusteros_v1_CopyUserFilesResponse__Output>
+      CreateSignInRequest: MessageTypeDefinition<_clusteros_v1_CreateSignInRequest, _clusteros_v1_CreateSignInRequest__Output>
+      CreateSignInResponse: MessageTypeDefinition<_clusteros_v1_CreateSignInResponse, _clusteros_v1_CreateSignInResponse__Output>
       ExportStateRequest: MessageTypeDefinition<_clusteros_v1_ExportStateRequest, _clusteros_v1_ExportStateRequest__Output>
       ExportStateResponse: MessageTypeDefinition<_clusteros_v1_ExportStateResponse, _clusteros_v1_ExportStateResponse__Output>
       FilePlan: MessageTypeDefinition<_clusteros_v1_FilePlan, _clusteros_v1_FilePlan__Output>

@@ -2,10 +2,9 @@
 
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import type { ConfigChange__Output } from '../../api/gen/clusteros/v1/ConfigChange.ts';
-import { signedText } from '../../model/signed-request.ts';
+import { credentialFor } from '../credential.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
-import { runLocal } from '../local-program.ts';
 import { withProgress } from '../progress.ts';
 import type { ChangeFlags } from '../settings.ts';
 import { applyChange } from '../settings.ts';
@@ -63,10 +62,6 @@ export async function setRepository(
   });
   return { code, operation };
 }
-
-/** munge(1) tells the agent which user asks. An administrator needs no credential. */
-export const credentialFor = async (session: Session, request: Parameters<typeof signedText>[0]) =>
-  session.isLocalUser ? await runLocal(session, ['munge'], { input: signedText(request) }) : '';
 
 export const whileReading = <Reply>(session: Session, asked: Promise<Reply>) =>
   withProgress(session, asked, async () => 'reading the repository');

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import { homesFolder, sharedFolder } from '../../model/folders.ts';
 import { ageText, countText, sizeText } from '../../model/text.ts';
+import { credentialFor } from '../credential.ts';
 import { usageError } from '../exit.ts';
 import { planLines } from '../file-plan.ts';
 import { readInput } from '../files.ts';
@@ -14,13 +15,7 @@ import { withProgress } from '../progress.ts';
 import { confirm, note, plain, type Shell } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import type { RepositoryFlags } from './backup-repository.ts';
-import {
-  backupsOf,
-  credentialFor,
-  setRepository,
-  whileReading,
-  withRepositoryFlags,
-} from './backup-repository.ts';
+import { backupsOf, setRepository, whileReading, withRepositoryFlags } from './backup-repository.ts';
 
 const examples = `Examples:
   clusterctl backup restore thesis.tex               # a file that you have deleted

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import type { FileVersion__Output } from '../../api/gen/clusteros/v1/FileVersion.ts';
 import { ageText, sizeText } from '../../model/text.ts';
+import { credentialFor } from '../credential.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { writeNewFile } from '../files.ts';
 import { followOperation } from '../follow.ts';
@@ -13,13 +14,7 @@ import { detailFormats, formats, print, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import type { RepositoryFlags } from './backup-repository.ts';
-import {
-  backupsOf,
-  credentialFor,
-  setRepository,
-  whileReading,
-  withRepositoryFlags,
-} from './backup-repository.ts';
+import { backupsOf, setRepository, whileReading, withRepositoryFlags } from './backup-repository.ts';
 import { addRestore } from './backup-restore.ts';
 
 const examples = `Examples:

@@ -2,12 +2,12 @@
 import type { JobDetails__Output } from '../../api/gen/clusteros/v1/JobDetails.ts';
 import { type ResourceRow, resourcesOf, startText, stateText, tasksText } from '../../api/job-text.ts';
 import { ageText } from '../../model/text.ts';
+import { credentialFor } from '../credential.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { type Column, detailFormats, print, tableText } from '../output.ts';
 import { withProgress } from '../progress.ts';
 import { plain, plainLines } from '../shell.ts';
 import type { Verb } from '../verb.ts';
-import { credentialFor } from './backup-repository.ts';
 
 const examples = `Examples:
   clusterctl job show 17

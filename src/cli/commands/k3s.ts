@@ -1,11 +1,11 @@
 // `clusterctl k3s`: creates kubeconfigs, and backs up, restores or recovers the Kubernetes datastore.
 import { spanText } from '../../model/text.ts';
+import { credentialFor } from '../credential.ts';
 import { exitCode } from '../exit.ts';
 import { installTimeoutMs } from '../limits.ts';
 import { detailFormats } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
-import { credentialFor } from './backup-repository.ts';
 import { addRecovery } from './k3s-recover.ts';
 import { addSnapshots } from './k3s-snapshots.ts';
 import { addPackages } from './package.ts';

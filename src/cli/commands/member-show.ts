@@ -10,6 +10,7 @@ import { lossText, rttText, seenText, tagsText } from '../member-text.ts';
 import { type Column, detailFormats, isTable, type Noun, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { widthOf, wrapped } from '../wrap.ts';
 
 const examples = `Examples:
   clusterctl member show atlas
@@ -54,7 +55,7 @@ async function show(session: Session, _flags: object, name: string): Promise<voi
   const reply = await client.getMember({ member: name });
   const { member, links, accusers, shares } = reply;
   if (!member) return;
-  if (isTable(session)) shell.stdout.write(`${sheetOf(member, reply)}\n\n`);
+  if (isTable(session)) shell.stdout.write(`${sheetOf(member, reply, widthOf(shell))}\n\n`);
   await printList(session, pairNoun, links, { ...member, accusers, shares, links });
   if (isTable(session)) note(shell, conclusionOf(reply));
 }
@@ -75,7 +76,13 @@ function machineText({ facts }: Member__Output): string {
   return parts.filter(Boolean).join(', ');
 }
 
-function sheetOf(member: Member__Output, { accusers, shares }: GetMemberResponse__Output): string {
+const titleWidth = 14;
+
+function sheetOf(
+  member: Member__Output,
+  { accusers, shares }: GetMemberResponse__Output,
+  width: number,
+): string {
   const services = worstReports(member).map(
     ({ service, state, detail }) => `${service} ${state}${detail && ` (${detail})`}`,
   );
@@ -91,17 +98,22 @@ function sheetOf(member: Member__Output, { accusers, shares }: GetMemberResponse
     tags: tagsText(member.tags),
     machine: machineText(member),
     capabilities: member.capabilities.join(', '),
-    shares: shares.join('; '),
-    services: services.join(', '),
+    shares,
+    services,
     drained:
       member.drainPhase === 'draining'
         ? `${member.drain} (not yet: ${member.workLeft.join('; ')})`
         : member.drain,
-    'if it stops': member.disruptions.join('; '),
+    'if it stops': member.disruptions,
     'suspected by': accusers.join(', '),
   };
+  const fitted = (items: string | readonly string[]) =>
+    [items]
+      .flat()
+      .flatMap(item => wrapped(plain(item), width - titleWidth))
+      .join(`\n${' '.repeat(titleWidth)}`);
   return Object.entries(lines)
-    .map(([title, text]) => `${title.padEnd(14)}${plain(text) || '-'}`)
+    .map(([title, items]) => `${title.padEnd(titleWidth)}${fitted(items) || '-'}`)
     .join('\n');
 }
 

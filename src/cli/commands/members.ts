@@ -32,7 +32,7 @@ const memberNoun: Noun<Member__Output> = {
 };
 
 /** Adds `clusterctl members`, or its alias `clusterctl member list`. */
-export function addMembers(parent: Verb, name: string): void {
+export function addMembers(parent: Verb, name = 'members'): void {
   parent
     .verb(name, 'List the members with their state, role and services.', formats)
     .argument('[NAME...]', 'names or IDs of the members to show (default: all)')

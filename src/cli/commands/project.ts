@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import type { ClusterConfig } from '../../model/config.ts';
 import { projectsFolder } from '../../model/folders.ts';
 import { countText } from '../../model/text.ts';
+import { credentialFor } from '../credential.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { runLocal } from '../local-program.ts';
@@ -13,7 +14,6 @@ import { quotaField, quotaOption } from '../quota.ts';
 import { changeConfig, configOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
-import { credentialFor } from './backup-repository.ts';
 
 const examples = `Examples:
   clusterctl project add vision --member ada bob   # create /cluster/projects/vision

@@ -9,14 +9,15 @@ import { homeTimeoutMsDefault, moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
 import { quotaField, quotaOption } from '../quota.ts';
 import { applyChange, changeConfig, configOf } from '../settings.ts';
-import { note } from '../shell.ts';
 import { countFrom, type Session, type Verb } from '../verb.ts';
 import { addAccess } from './access.ts';
+import { addSignIn, welcome } from './sign-in.ts';
 import { addUsage } from './usage.ts';
 import { addAccounts, offerCopies } from './user-accounts.ts';
 
 const examples = `Examples:
   clusterctl user add ada --ssh-key ada.pub        # create the user ada on all members
+  clusterctl user add bob --ssh-key bob.pub --tailscale-login bob@example.com
   clusterctl user key ada laptop.pub desktop.pub   # replace ada's SSH keys
   clusterctl user set ada --sudo --max-gpus 2
   clusterctl user remove ada
@@ -69,7 +70,7 @@ function keyName(key: string): string {
 export function addUser(program: Verb): void {
   const user = program
     .command('user')
-    .description('Add and remove users, show what they have used, and give them access over the tailnet.')
+    .description('Add and remove users, show what they have used, and give them the web page.')
     .addHelpText('before', examples);
   user
     .verb('list', 'List the users that ClusterOS creates on all members.', formats)
@@ -83,6 +84,7 @@ export function addUser(program: Verb): void {
     )
     .argument('<USER>', 'name of the user (lowercase letters, digits, ".", _ and -)')
     .option('--ssh-key <FILE...>', 'SSH public key files, or - for standard input')
+    .option('--tailscale-login <LOGIN>', 'such as ada@example.com: she may use the web page as this user')
     .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
     .option(
       '--uid <UID>',
@@ -129,6 +131,7 @@ export function addUser(program: Verb): void {
   addAccounts(user);
   addUsage(user);
   addAccess(user);
+  addSignIn(user);
 }
 
 function addSet(user: Verb): void {
@@ -155,6 +158,7 @@ interface AddFlags {
   readonly sshKey?: readonly string[];
   readonly group?: readonly string[];
   readonly uid?: string;
+  readonly tailscaleLogin?: string;
   readonly also?: readonly string[];
   readonly home?: string;
   readonly quota?: string;
@@ -164,7 +168,7 @@ interface AddFlags {
 }
 
 export async function add(session: Session, flags: AddFlags, name: string): Promise<number> {
-  const { sshKey = [], group: groups = [], uid, home, dryRun, yes } = flags;
+  const { sshKey = [], group: groups = [], uid, home, tailscaleLogin = '', dryRun, yes } = flags;
   if (uid !== undefined && (!/^\d{1,10}$/.test(uid) || Number(uid) >= 2 ** 32))
     throw usageError(`invalid value "${uid}" for --uid`, 'use a number, such as 2001');
   const { quota } = quotaField(flags.quota);
@@ -183,15 +187,11 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
     user.renumberIn.push(...(await placesToReown(session.shell, places, name)).map(placeName));
   };
   const code = await applyChange(session, { dryRun, yes, expected: name, onPlan }, options =>
-    session.client.addUser({ user, ...options }),
+    session.client.addUser({ user, tailscaleLogin, ...options }),
   );
   if (dryRun) return code;
   await offerCopies(session, name);
-  if ((await session.client.listUsers()).users.some(each => each.name === name && each.sshKeys.length === 0))
-    note(
-      session.shell,
-      `${name} cannot log in yet. Run "clusterctl user key ${name} FILE" to add an SSH key.`,
-    );
+  await welcome(session, name);
   return code;
 }
 

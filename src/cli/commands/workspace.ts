@@ -1,66 +1,73 @@
-// `clusterctl workspace`: a job that its owner can enter with SSH, for an editor or a notebook. SLURM holds all of its state.
+// `clusterctl workspace`: a job that runs its owner's notebook, or that she can enter with SSH for an editor.
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { userInfo } from 'node:os';
-import { readScript, withVariables } from '../../host/scripts.ts';
-import { containerScript } from '../../model/containers.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AdminError } from '../../api/admin-client.ts';
+import { startText, stateText, timeLeftText } from '../../api/job-text.ts';
+import {
+  failureOf,
+  isActive,
+  isOpen,
+  linkOf,
+  type RunAsOwner,
+  submitWorkspace,
+  type Wish,
+  type Workspace,
+  workspacesOf,
+} from '../../jobs/workspaces/workspaces.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { runLocal } from '../local-program.ts';
-import { detailFormats, formats, print, printList } from '../output.ts';
+import { ipIn } from '../member-text.ts';
+import { type Column, detailFormats, formats, print, printList } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { note } from '../shell.ts';
-import { countFrom, durationFrom, mibFrom, type Session, type Verb } from '../verb.ts';
+import type { Session, Verb } from '../verb.ts';
+import { type StartFlags, wishFrom, withStartFlags } from './workspace-flags.ts';
 
 const examples = `Examples:
-  clusterctl workspace start --gpus 1 --time 4h
+  clusterctl workspace start --jupyter --gpus 1            # a notebook in this folder
+  clusterctl workspace start --gpus 1 --time 4h            # for an editor, over SSH
   clusterctl workspace start big --cores 16 --memory 64G   # a second one
   clusterctl workspace start --image python:3.13
   clusterctl workspace stop
 `;
 
-const prefix = 'workspace:';
-const usualName = 'workspace';
+/** A job can wait for hours, and each explanation costs SLURM several requests. */
+const waitingPollMs = 3000;
 
-type Workspace = Readonly<Record<'name' | 'job' | 'state' | 'node' | 'left' | 'reason' | 'comment', string>>;
+const columns: readonly Column<Workspace>[] = [
+  { title: 'NAME', cell: ({ name }) => name },
+  { title: 'JOB', cell: ({ job }) => job },
+  { title: 'STATE', cell: ({ state }) => stateText(state.toUpperCase()) },
+  { title: 'NODE', cell: ({ node }) => node },
+  { title: 'LEFT', cell: ({ left }) => left },
+  { title: 'KIND', cell: ({ kind }) => kind },
+];
 
 export function addWorkspace(program: Verb): void {
   const noun = program
     .command('workspace')
-    .description('Run your editor or notebook in a job on a compute node.')
+    .description('Run your notebook or editor in a job on a compute node.')
     .addHelpText('before', examples);
-  noun
-    .verb(
-      'start',
-      'Start a workspace, and print the SSH configuration for your own computer.',
-      detailFormats,
-      waitTimeoutMsDefault,
-    )
-    .argument('[WORKSPACE]', 'a name of your choice', usualName)
-    .option('--gpus <N>', 'number of GPUs, or TYPE:N')
-    .option('--cores <N>', 'number of cores (default: 1, or those that come with the GPUs)')
-    .option('--memory <SIZE>', 'memory (default: 2G, or what comes with the GPUs)')
-    .option('--time <DURATION>', 'the workspace ends after this time', '4h')
-    .option('--image <IMAGE>', 'run all sessions in this container image, such as python:3.13')
-    .option('--partition <PARTITION>', 'SLURM partition')
-    .option('--node <NAME>', 'run on this member')
+  const about =
+    'Start a workspace, and print its link or the SSH configuration for your own computer. If it already runs, print that again.';
+  withStartFlags(noun.verb('start', about, detailFormats, waitTimeoutMsDefault))
+    .argument('[WORKSPACE]', 'a name of your choice (default: notebook with --jupyter, otherwise workspace)')
     .run(start);
-  noun.verb('list', 'List your workspaces.', formats, waitTimeoutMsDefault).run(async session => {
-    const columns = (['name', 'job', 'state', 'node', 'left'] as const).map(key => ({
-      title: key.toUpperCase(),
-      cell: (row: Workspace) => row[key],
-    }));
-    await printList(session, { columns }, await workspaces(session));
-  });
+  noun
+    .verb('list', 'List your workspaces.', formats, waitTimeoutMsDefault)
+    .run(async session => printList(session, { columns }, await activeWorkspaces(session)));
   const choosing = (name: string, about: string) =>
     noun
       .verb(name, about, ['table'], waitTimeoutMsDefault)
       .argument('[WORKSPACE]', 'name or job ID (default: your only workspace)');
   choosing('stop', 'End a workspace and all programs in it.').run(
     async (session, _flags, wanted?: string) => {
-      const { job, name } = await chosen(session, wanted);
+      const { job, name } = chosen(await activeWorkspaces(session), wanted);
       await runLocal(session, ['scancel', job]);
       note(session.shell, `Stopped ${name} (job ${job}).`);
     },
@@ -68,30 +75,15 @@ export function addWorkspace(program: Verb): void {
   choosing('connect', "Connect standard input and output to a workspace, for SSH's ProxyCommand.").run(relay);
 }
 
-async function workspaces(session: Session, states = 'PD,CF,R,S'): Promise<Workspace[]> {
-  const text = await runLocal(session, [
-    'squeue',
-    '--me',
-    '--all',
-    '--noheader',
-    `--states=${states}`,
-    '--format=%j|%i|%T|%N|%L|%r|%k',
-  ]);
-  return text
-    .split('\n')
-    .filter(line => line.startsWith(prefix))
-    .map(line => {
-      const [name = '', job = '', state = '', node = '', left = '', reason = '', comment = ''] = line
-        .slice(prefix.length)
-        .split('|');
-      return { name, job, state: state.toLowerCase(), node, left, reason, comment };
-    });
-}
+const runnerOf =
+  (session: Session): RunAsOwner =>
+  (command, inputs) =>
+    runLocal(session, command, inputs);
 
-async function chosen(session: Session, wanted: string | undefined): Promise<Workspace> {
-  const [found, another] = (await workspaces(session)).filter(({ name, job }) =>
-    [undefined, name, job].includes(wanted),
-  );
+const activeWorkspaces = async (session: Session) => (await workspacesOf(runnerOf(session))).filter(isActive);
+
+function chosen(workspaces: readonly Workspace[], wanted: string | undefined): Workspace {
+  const [found, another] = workspaces.filter(({ name, job }) => [undefined, name, job].includes(wanted));
   if (another)
     throw usageError('you have several workspaces', 'add a name or a job from "clusterctl workspace list"');
   if (found) return found;
@@ -102,16 +94,15 @@ async function chosen(session: Session, wanted: string | undefined): Promise<Wor
   );
 }
 
-const isOpen = ({ state, comment }: Workspace) => state === 'running' && /^\d+$/.test(comment);
-
-interface StartFlags {
-  readonly gpus?: string;
-  readonly cores?: string;
-  readonly memory?: string;
-  readonly time: string;
-  readonly image?: string;
-  readonly partition?: string;
-  readonly node?: string;
+/** All of a user's workspaces have the same host key, so SSH never warns that it has changed. */
+async function hostKey(session: Session): Promise<string> {
+  const folder = `${userInfo().homedir}/.ssh`;
+  const file = `${folder}/workspace_host_key`;
+  if (!existsSync(file)) {
+    await runLocal(session, ['mkdir', '-p', '-m', '700', folder]);
+    await runLocal(session, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', file]);
+  }
+  return (await readInput(file)).toString();
 }
 
 async function pinned({ shell }: Session, image: string): Promise<string> {
@@ -119,75 +110,105 @@ async function pinned({ shell }: Session, image: string): Promise<string> {
   return await resolveImage(image, line => note(shell, line));
 }
 
-/** Returns the ID of the job. All of a user's workspaces have the same host key, so SSH never warns that it has changed. */
-async function submit(session: Session, flags: StartFlags, name: string): Promise<string> {
-  const { gpus = '0', cores, time, image = '', partition, node } = flags;
-  const memory = flags.memory ?? (gpus === '0' ? '2G' : undefined);
-  const { homedir } = userInfo();
-  const options = [
-    `--job-name=${prefix}${name}`,
-    ...(cores === undefined ? [] : [`--cpus-per-task=${countFrom('--cores', cores)}`]),
-    ...(memory === undefined ? [] : [`--mem=${mibFrom('--memory', memory)}M`]),
-    `--time=${Math.ceil(durationFrom('--time', time) / 60_000)}`,
-    `--chdir=${homedir}`,
-    ...(gpus === '0' ? [] : [`--gres=gpu:${gpus}`]),
-    ...(partition ? [`--partition=${partition}`] : []),
-    ...(node ? [`--nodelist=${node}`] : []),
-  ];
-  const keyFile = `${homedir}/.ssh/workspace_host_key`;
-  if (!existsSync(keyFile)) {
-    await runLocal(session, ['mkdir', '-p', '-m', '700', `${homedir}/.ssh`]);
-    await runLocal(session, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', keyFile]);
+/** Resolves with the ID of the job, which may have been there before. @throws CliError */
+async function jobFor(session: Session, wish: Wish): Promise<string> {
+  const { kind, name, folder, image, node } = wish;
+  const present = (await activeWorkspaces(session)).find(each => each.name === name);
+  const stop = `first run "clusterctl workspace stop ${name}"`;
+  if (present && present.kind !== kind)
+    throw usageError(
+      `your workspace ${name} is for another use: ${present.kind}`,
+      `choose another name, or ${stop}`,
+    );
+  if (present) {
+    note(session.shell, `You already have this workspace, and it stays as it is. To change it, ${stop}.`);
+    return present.job;
   }
-  const variables = { image, container: containerScript };
-  const enter = withVariables(readScript(new URL('./workspace-enter.sh', import.meta.url)), variables);
-  const inputs = {
-    input: withVariables(readScript(new URL('./workspace-job.sh', import.meta.url)), { ...variables, enter }),
-    env: {
-      WORKSPACE_KEY: (await readInput(keyFile)).toString(),
-      ...(image && { SLURM_CLUSTEROS_IMAGE: image, SLURM_CLUSTEROS_PINNED: await pinned(session, image) }),
-    },
-  };
-  return (
-    await runLocal(
-      session,
-      ['sbatch', '--parsable', '--no-requeue', '--export=ALL', '--output=/dev/null', ...options],
-      inputs,
-    )
-  ).trim();
+  if (node === undefined && !existsSync(folder))
+    throw usageError(`the folder ${folder} does not exist`, 'if only one machine has it, add --node');
+  return await submitWorkspace(runnerOf(session), wish, {
+    ...(kind === 'editor' && { WORKSPACE_KEY: await hostKey(session) }),
+    ...(image && { SLURM_CLUSTEROS_IMAGE: image, SLURM_CLUSTEROS_PINNED: await pinned(session, image) }),
+  });
 }
 
-async function start(session: Session, flags: StartFlags, name: string): Promise<number> {
-  const { client, shell, timeoutMs } = session;
-  const { username, uid } = userInfo();
+/** Why a job waits or has ended, as in "clusterctl job show". Undefined if the agent cannot say. */
+async function explained({ client, shell }: Session, id: string): Promise<string | undefined> {
+  try {
+    const job = await client.getJob({ id });
+    return `${job.why} ${startText(job, shell.nowMs())}`.trim();
+  } catch (error) {
+    if (!(error instanceof AdminError)) throw error;
+    return undefined;
+  }
+}
+
+/** Resolves with the workspace once it listens; undefined if it does not in time. @throws CliError if it ends */
+async function untilOpen(session: Session, job: string, timeoutMs: number): Promise<Workspace | undefined> {
+  let own: Workspace | undefined;
+  let polls = 0;
+  const waiting = await untilDone(session, timeoutMs, async () => {
+    // Most jobs start at once.
+    if (own?.state === 'pending' && ++polls > 4) await sleep(waitingPollMs);
+    own = (await workspacesOf(runnerOf(session))).find(each => each.job === job);
+    if (!own || !isActive(own)) {
+      const why = (own && failureOf(own)) ?? (await explained(session, job)) ?? own?.state;
+      throw new CliError(exitCode.failed, `job ${job} has ended: ${why}`);
+    }
+    if (isOpen(own)) return undefined;
+    if (own.state !== 'pending') return `job ${job} runs on ${own.node}: ${own.comment || 'starting'}`;
+    if (own.reason === 'None') return `job ${job} is submitted`;
+    return `job ${job} stays in the queue if you press Ctrl-C. ${(await explained(session, job)) ?? ''}`;
+  });
+  if (waiting !== undefined || !own) return undefined;
+  note(
+    session.shell,
+    `${own.name} runs on ${own.node} as job ${job}, with ${timeLeftText(own, session.shell.nowMs())}.`,
+  );
+  return own;
+}
+
+async function start(session: Session, flags: StartFlags, name?: string): Promise<number> {
+  const { uid, homedir } = userInfo();
+  const wish = wishFrom(flags, name, homedir);
   if (uid === 0)
     throw usageError('root cannot have a workspace', 'run the command as yourself, without sudo');
-  if (!/^[a-z][a-z0-9-]{0,30}$/.test(name))
-    throw usageError(`invalid name "${name}"`, 'use lowercase letters, digits and -, starting with a letter');
-  const { clusterName, address } = await client.getStatus();
-  const present = (await workspaces(session)).find(each => each.name === name);
-  if (present)
-    note(
-      shell,
-      `You already have this workspace, and it stays as it is. To change it, first run "clusterctl workspace stop ${name}".`,
+  return await (wish.kind === 'notebook' ? startNotebook : startEditor)(session, wish);
+}
+
+async function startNotebook(session: Session, wish: Wish): Promise<number> {
+  const { client, shell } = session;
+  const job = await jobFor(session, wish);
+  const own = await untilOpen(session, job, session.followMs);
+  if (!own)
+    throw new CliError(
+      exitCode.timedOut,
+      `job ${job} has not started yet`,
+      'run the same command again for its link',
     );
-  const job = present?.job ?? (await submit(session, flags, name));
-  const waiting = await untilDone(session, timeoutMs, async () => {
-    const own = (await workspaces(session, 'all')).find(each => each.job === job);
-    if (!own || !['pending', 'configuring', 'running'].includes(own.state))
-      throw new CliError(
-        exitCode.failed,
-        `job ${job} has ended: ${/^error: (.*)/.exec(own?.comment ?? '')?.[1] ?? own?.state}`,
-      );
-    if (!isOpen(own))
-      return `job ${job} is ${own.reason === 'None' ? own.comment.replace('(null)', '') || 'starting' : `waiting (${own.reason}), also if you press Ctrl-C`}`;
-    note(shell, `The workspace runs on ${own.node} as job ${job}, and has ${own.left} left.`);
-    return undefined;
-  });
+  const { member } = await client.getMember({ member: own.node });
+  const link = await linkOf(runnerOf(session), own, ipIn(member?.address ?? ''));
+  if (!link)
+    throw new CliError(exitCode.failed, `job ${job} only has the name of a notebook`, 'choose another name');
+  note(
+    shell,
+    'Open this link on your own computer. Keep it to yourself: whoever has it can run programs as you.',
+  );
+  await print(session, { name: own.name, job, link }, `${link}\n`);
+  return exitCode.done;
+}
+
+async function startEditor(session: Session, wish: Wish): Promise<number> {
+  const { client, shell, timeoutMs } = session;
+  const { name } = wish;
+  const { username } = userInfo();
+  const { clusterName, address } = await client.getStatus();
+  const job = await jobFor(session, wish);
+  const own = await untilOpen(session, job, timeoutMs);
   const host = `${name}.${clusterName.toLowerCase().replace(/[^\w-]/g, '-')}`;
   const sshConfig = `Host ${host}
   User ${username}
-  ProxyCommand ssh -T ${username}@${address.replace(/^\[|\]?:\d+$/g, '')} clusterctl workspace connect ${name}
+  ProxyCommand ssh -T ${username}@${ipIn(address)} clusterctl workspace connect ${name}
   StrictHostKeyChecking accept-new
 `;
   note(
@@ -197,17 +218,19 @@ async function start(session: Session, flags: StartFlags, name: string): Promise
   await print(session, { name, job, host, sshConfig }, sshConfig);
   note(
     shell,
-    `${waiting ? `Once job ${job} runs,` : 'Then'} run "ssh ${host}", or choose that host in Remote-SSH of VS Code.`,
+    `${own ? 'Then' : `Once job ${job} runs,`} run "ssh ${host}", or choose that host in Remote-SSH of VS Code.`,
   );
-  return waiting ? exitCode.timedOut : exitCode.done;
+  return own ? exitCode.done : exitCode.timedOut;
 }
 
 async function relay(session: Session, _flags: object, wanted?: string): Promise<void> {
-  const own = await chosen(session, wanted);
+  const editors = (await activeWorkspaces(session)).filter(({ kind }) => kind === 'editor');
+  const own = chosen(editors, wanted);
   if (!isOpen(own))
     throw new CliError(
       exitCode.unhealthy,
-      `the workspace has not started yet (job ${own.job}: ${own.reason})`,
+      'the workspace has not started yet',
+      `run "clusterctl job show ${own.job}"`,
     );
   const socket = connect({ host: own.node, port: Number(own.comment), noDelay: true, keepAlive: true });
   process.stdin.pipe(socket).pipe(process.stdout);

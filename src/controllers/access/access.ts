@@ -1,4 +1,4 @@
-// The access controller: checks the settings that give people access over the tailnet. src/agent/http/remote-access.ts applies them.
+// The access controller: checks the settings that give people access over the tailnet. src/agent/http/callers.ts applies them.
 import { entriesOf } from '../../host/getent.ts';
 import { type AccessSettings, service, settingsFrom, settingsOf } from '../../model/access.ts';
 import type { Controller } from '../../reconcile/controller.ts';
@@ -40,7 +40,13 @@ function changesBetween(
       `${who} ${other ? `still has access as ${other.role} through ${other.who}` : 'no longer has access'}`,
     ];
   });
-  return [...changed, ...removed];
+  const was = new Set(before.networks);
+  const is = new Set(after.networks);
+  const networks = [
+    ...[...is.difference(was)].map(each => `users may sign in to the page from ${each}`),
+    ...[...was.difference(is)].map(each => `users may no longer open the page from ${each}`),
+  ];
+  return [...changed, ...removed, ...networks];
 }
 
 const articles = { viewer: 'a', operator: 'an', administrator: 'an' } as const;

@@ -15,6 +15,7 @@ import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
 import { isIpv4 } from '../../model/home.ts';
 import { keeperStatus } from '../../model/namespaces.ts';
+import { notebookPorts } from '../../model/notebooks.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { failedWith, faultOf, withProblems } from '../../model/report.ts';
@@ -114,7 +115,10 @@ class FirewallRole implements RoleGroup {
           ...policy,
           hasKubernetes: canRun(own, 'k3s'),
           members: policy.members.filter(ip => !host.interfaceWith(ip)),
-          ports,
+          ports: [
+            ...ports,
+            ...(canRun(own, 'slurm') ? [`${notebookPorts.first}:${notebookPorts.last}`] : []),
+          ],
         }),
       );
       // An agent that was started from a shell could not start there again if its own ports were reserved.

@@ -53,18 +53,54 @@ export async function jobRecords(
   outputMax = outputBytesMax,
 ) {
   const mark = randomUUID();
+  const stdout = await listedJobs(
+    host,
+    { SQUEUE_FORMAT: [mark, ...fields].join(separator) },
+    args,
+    outputMax,
+  );
+  return { records: recordsFrom(stdout, mark), isTruncated: stdout.length >= outputMax };
+}
+
+/**
+ * Like {@link jobRecords}, for the fields that only have a name, such as `tres-alloc` (squeue(1), --Format). The marker ends each record.
+ * @throws ServiceError when slurmctld refuses the request or does not respond
+ */
+export async function namedJobRecords(
+  host: Host,
+  names: readonly string[],
+  args: readonly string[],
+  outputMax: number,
+) {
+  // A suffix that begins with a digit would be read as a width.
+  const mark = `z${randomUUID()}`;
+  const format = `${names.join(`:${separator},`)}:${mark}`;
+  const stdout = await listedJobs(host, { SQUEUE_FORMAT2: format }, args, outputMax);
+  return { records: recordsEndingIn(stdout, mark), isTruncated: stdout.length >= outputMax };
+}
+
+/** Splits the output of squeue into records that end with `mark`. The last field of a record may be split further. */
+export function recordsEndingIn(text: string, mark: string): readonly (readonly string[])[] {
+  return text
+    .split(`${mark}\n`)
+    .slice(0, -1)
+    .map(record => record.split(separator));
+}
+
+function listedJobs(
+  host: Host,
+  format: Readonly<Record<string, string>>,
+  args: readonly string[],
+  outputMax: number,
+) {
   // Make squeue print Unix timestamps and complete lists of array tasks.
-  const env = {
-    SQUEUE_FORMAT: [mark, ...fields].join(separator),
-    SLURM_TIME_FORMAT: '%s',
-    SLURM_BITSTR_LEN: '0',
-  };
-  const options = { timeoutMs: slurmQueryTimeoutMs, env, outputMax };
-  const stdout = await runChecked(host, 'squeue', ['--noheader', '--all', ...args], {
-    ...options,
+  const env = { ...format, SLURM_TIME_FORMAT: '%s', SLURM_BITSTR_LEN: '0' };
+  return runChecked(host, 'squeue', ['--noheader', '--all', ...args], {
+    timeoutMs: slurmQueryTimeoutMs,
+    env,
+    outputMax,
     explain: outcome => failureOf('listing the jobs', 'squeue', outcome),
   });
-  return { records: recordsFrom(stdout, mark), isTruncated: stdout.length >= outputMax };
 }
 
 /** Splits the output of squeue into records that begin with `mark`. The last field of a record may be split further. */

@@ -35,6 +35,7 @@ import { slurmContinuity, slurmDisruptions, slurmWork } from './plan/availabilit
 import { controllerAssignment } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
 import { GpuUses } from './reports/gpu-use.ts';
+import { JobSamples } from './reports/job-samples.ts';
 import { reportRequests } from './reports/requests.ts';
 import { acceptJob, takeoverAfter } from './unsaved-jobs/former-state.ts';
 import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
@@ -58,6 +59,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     foreignDrain: new ForeignDrain(),
   };
   const { lease, lender, queueUsers } = parts;
+  const samples = new JobSamples();
   const gpuUses = new GpuUses(`${dirname(options.takenFile)}/gpu-use.json`);
   return {
     name: service,
@@ -104,7 +106,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
         dumpAccounts(host, parts.accounting, () => takenBy(host, parts.takenFile)),
       'slurm.restoreAccounts': (host, { from }) =>
         parts.accounting.run(() => restoreAccounts(host, from, parts.counterparts)),
-      ...reportRequests(gpuUses, options.view),
+      ...reportRequests(gpuUses, samples, options.view),
     },
     roleGroups: [
       new ControllerGroup(parts),
@@ -113,6 +115,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       new AccountingGroup(parts),
       recoveryGroup(parts),
       gpuUses,
+      samples,
       new Preemptions(),
     ],
   };

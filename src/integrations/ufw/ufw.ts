@@ -31,8 +31,8 @@ export interface Openings {
   /** The interface with this member's address. */
   readonly device: string | undefined;
   readonly members: readonly string[];
-  /** The agent's ports. A new machine connects to them before it is a member. */
-  readonly ports: readonly number[];
+  /** Ports and ranges such as `24000:24999` for machines that are not members: people's computers, and a machine that is about to join. */
+  readonly ports: readonly (number | string)[];
   readonly hasKubernetes: boolean;
 }
 

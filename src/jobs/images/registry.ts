@@ -133,7 +133,7 @@ async function pinnedAt(scheme: string, image: Reference, signal: AbortSignal): 
     return { name: `${start}${digest}`, ...(isOpen && { openUrl: url.href }) };
   if (answer.status === 200) answer = await send(url, 'GET', headers, signal);
   if (answer.status !== 200) throw new Error(`HTTP status ${answer.status}`);
-  return { name: `${start}sha256:${(await import('node:crypto')).hash('sha256', answer.body)}` };
+  return { name: `${start}sha256:${process.getBuiltinModule('node:crypto').hash('sha256', answer.body)}` };
 }
 
 /**

@@ -1,9 +1,17 @@
 // One job, as in `clusterctl job show`.
 import type { JobDetails__Output } from '../../api/gen/clusteros/v1/JobDetails.ts';
-import { type ResourceRow, resourcesOf, startText, stateText, tasksText } from '../../api/job-text.ts';
+import {
+  nameText,
+  type ResourceRow,
+  resourcesOf,
+  startText,
+  stateText,
+  tasksText,
+} from '../../api/job-text.ts';
 import { linkTo, type Me, useAnswer } from '../data.ts';
-import { Action, Ago, type Column, Problem, Share, State, Table } from '../parts.tsx';
+import { Action, Advice, Ago, type Column, Problem, Share, State, Table } from '../parts.tsx';
 import { toneOf } from '../texts.ts';
+import { Progress } from './job-progress.tsx';
 
 const columns: readonly Column<ResourceRow>[] = [
   { title: 'Resource', cell: ({ what }) => what },
@@ -54,13 +62,13 @@ function Facts({ user, partition, nodes, submittedAtMs, startedAtMs, endedAtMs }
 export function Job({ id, me }: { readonly id: string; readonly me: Me }) {
   const { reply: job, problem } = useAnswer<JobDetails__Output>('job', { id }, 5000);
   if (!job) return problem ? <Problem text={problem} /> : <p class="quiet">Asking SLURM…</p>;
-  const { name, user, state, tasks, why, fix, outputs } = job;
+  const { name, user, state, tasks, why, fix } = job;
   const isActive = [job, ...tasks].some(each => /^(PENDING|RUNNING|SUSPENDED)$/.test(each.state));
   return (
     <>
       <div class="bar">
         <h2>
-          Job {id}: {name}
+          Job {id}: {nameText(name)}
         </h2>
         <State word={state}>{tasks.length > 0 ? tasksText(tasks) : stateText(state)}</State>
         {isActive && (me.role !== 'viewer' || me.account === user) && (
@@ -79,24 +87,17 @@ export function Job({ id, me }: { readonly id: string; readonly me: Me }) {
         <p>
           <strong>{why}</strong> {startText(job, Date.now())}
         </p>
-        {fix && <p>{fix}</p>}
+        {fix && (
+          <p>
+            <Advice text={fix} />
+          </p>
+        )}
       </section>
       <div class="pair">
         <Facts {...job} />
         <Table label="Resources" columns={columns} rows={resourcesOf(job)} idOf={({ what }) => what} />
       </div>
-      {outputs.map(({ path, text, problem: refusal }) => (
-        <div key={path}>
-          <h3>The end of {path}</h3>
-          {refusal ? (
-            <p class="quiet">
-              Cannot show it: {refusal}. On a member, its owner can run "clusterctl job show {id}".
-            </p>
-          ) : (
-            <pre class="card">{text || '(empty)'}</pre>
-          )}
-        </div>
-      ))}
+      {job.startedAtMs + job.outputs.length > 0 && <Progress key={job.id} job={job} />}
     </>
   );
 }

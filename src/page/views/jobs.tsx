@@ -1,7 +1,7 @@
 // The list of jobs. Its filter is in the URL, so that people can keep it and pass it on.
 import type { JobRow__Output } from '../../api/gen/clusteros/v1/JobRow.ts';
 import type { ListJobsResponse__Output } from '../../api/gen/clusteros/v1/ListJobsResponse.ts';
-import { stateText, tasksText } from '../../api/job-text.ts';
+import { nameText, stateText, tasksText, timeLeftText } from '../../api/job-text.ts';
 import type { Overview } from '../../api/overview.ts';
 import { countText, spanText } from '../../model/text.ts';
 import { linkTo, type Me, useAnswer } from '../data.ts';
@@ -11,20 +11,24 @@ const states = ['', 'running', 'waiting', 'failed', 'cancelled', 'completed'];
 /** As in the agent's replies. */
 const pageRows = 100;
 
-const columns: readonly Column<JobRow__Output>[] = [
-  { title: 'ID', cell: ({ id }) => <a href={`#/jobs/${id}`}>{id}</a> },
+const isArray = ({ tasks }: JobRow__Output) => tasks.length > 0;
+
+export const jobColumns: readonly Column<JobRow__Output>[] = [
+  { title: 'ID', sort: '-id', cell: ({ id }) => <a href={`#/jobs/${id}`}>{id}</a> },
   {
     title: 'Name',
+    sort: 'name',
     style: 'text',
     cell: ({ id, name }) => (
       <a class="plain" href={`#/jobs/${id}`} tabIndex={-1}>
-        {name || id}
+        {nameText(name) || id}
       </a>
     ),
   },
-  { title: 'User', cell: ({ user }) => user },
+  { title: 'User', sort: 'user', cell: ({ user }) => user },
   {
     title: 'State',
+    sort: 'state',
     cell: ({ state, tasks, note }) => (
       <>
         <State word={state}>{tasks.length > 0 ? tasksText(tasks) : stateText(state)}</State>{' '}
@@ -32,17 +36,30 @@ const columns: readonly Column<JobRow__Output>[] = [
       </>
     ),
   },
-  { title: 'Cores', style: 'wide number', cell: ({ cores }) => cores },
-  { title: 'Machines', style: 'wide text', cell: ({ nodes, tasks }) => (tasks.length > 0 ? '' : nodes) },
+  { title: 'GPUs', sort: '-gpus', style: 'number', cell: ({ gpus }) => gpus || '' },
+  { title: 'Cores', sort: '-cores', style: 'wide number', cell: ({ cores }) => cores },
+  { title: 'Machines', style: 'wide text', cell: job => (isArray(job) ? '' : job.nodes) },
   {
     title: 'Ran for',
+    sort: '-elapsed',
     style: 'wide number',
-    cell: ({ startedAtMs, endedAtMs, tasks }) =>
-      startedAtMs > 0 &&
-      tasks.length === 0 &&
-      spanText(Math.max(1000, (endedAtMs || Date.now()) - startedAtMs)),
+    cell: job =>
+      job.startedAtMs > 0 &&
+      !isArray(job) &&
+      spanText(Math.max(1000, (job.endedAtMs || Date.now()) - job.startedAtMs)),
   },
-  { title: 'Submitted', style: 'wide number', cell: ({ submittedAtMs }) => <Ago atMs={submittedAtMs} /> },
+  {
+    title: 'Time left',
+    sort: 'left',
+    style: 'wide number',
+    cell: job => job.state === 'RUNNING' && timeLeftText(job, Date.now()).replace(/ left|time /, ''),
+  },
+  {
+    title: 'Submitted',
+    sort: '-submitted',
+    style: 'wide number',
+    cell: ({ submittedAtMs }) => <Ago atMs={submittedAtMs} />,
+  },
 ];
 
 export function Jobs({
@@ -58,6 +75,7 @@ export function Jobs({
     user: query.get('user') ?? '',
     state: query.get('state') ?? '',
     text: query.get('text') ?? '',
+    sort: query.get('sort') ?? '',
   };
   const offset = Math.max(0, Math.trunc(Number(query.get('offset'))) || 0);
   const { reply, problem } = useAnswer<ListJobsResponse__Output>('jobs', { ...filter, offset }, 4000);
@@ -97,7 +115,13 @@ export function Jobs({
       </div>
       <Problem text={problem || reply?.problem} />
       {reply && reply.jobs.length > 0 && (
-        <Table label="List of jobs" columns={columns} rows={reply.jobs} idOf={({ id }) => id} />
+        <Table
+          label="List of jobs"
+          columns={jobColumns}
+          rows={reply.jobs}
+          idOf={({ id }) => id}
+          order={{ chosen: filter.sort, linkTo: sort => link({ sort }) }}
+        />
       )}
       {reply && (
         <p class="bar quiet">

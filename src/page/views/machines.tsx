@@ -4,13 +4,13 @@ import { mibText } from '../../api/job-text.ts';
 import type { Overview, OverviewMember } from '../../api/overview.ts';
 import { countText } from '../../model/text.ts';
 import { type Me, useAnswer } from '../data.ts';
-import { Action, type Column, Problem, Share, State, Table } from '../parts.tsx';
+import { Action, Advice, type Column, Problem, Share, State, Table } from '../parts.tsx';
 import { ago } from '../texts.ts';
 
 type Card = OverviewMember['cards'][number] & { readonly name: string };
 type Pair = GetMemberResponse__Output['links'][number];
 
-function stateOf({
+export function stateOf({
   state,
   drain,
   services,
@@ -23,6 +23,12 @@ function stateOf({
     state === 'left' ? 'stopped' : state,
     drain || (isUp || seenS === 0 ? '' : `no contact for ${ago(Date.now() - seenS * 1000)}`),
   ];
+}
+
+/** Sorts the machines with a problem first. */
+export function byTrouble(a: OverviewMember, b: OverviewMember): number {
+  const isFine = (member: OverviewMember) => Number(stateOf(member)[0] === 'alive');
+  return isFine(a) - isFine(b);
 }
 
 function MachineState(member: OverviewMember) {
@@ -52,12 +58,21 @@ const columns: readonly Column<OverviewMember>[] = [
   { title: 'Machine', cell: nameLink },
   { title: 'State', cell: MachineState },
   {
-    title: 'Cores in use',
-    cell: ({ isUp, coresAllocated: used, free, cores }) => isUp && inUse(used, used + free.cores || cores),
+    title: 'Cores of jobs',
+    cell: ({ coresAllocated, offered }) => inUse(coresAllocated, offered.cores),
   },
-  { title: 'GPUs in use', cell: ({ isUp, gpusAllocated, gpus }) => isUp && inUse(gpusAllocated, gpus) },
   {
-    title: 'Memory in use',
+    title: 'GPUs of jobs',
+    cell: ({ isUp, cards }) =>
+      isUp && inUse(cards.filter(({ state }) => state === 'taken').length, cards.length),
+  },
+  {
+    title: 'Memory of jobs',
+    style: 'wide',
+    cell: ({ memoryAllocatedMib, offered }) => inUse(memoryAllocatedMib, offered.memoryMib, mibText),
+  },
+  {
+    title: 'Memory really used',
     style: 'wide',
     cell: ({ memoryMib, memoryAvailableMib: left }) =>
       left > 0 && inUse(memoryMib - left, memoryMib, mibText),
@@ -75,6 +90,16 @@ const columns: readonly Column<OverviewMember>[] = [
   },
 ];
 
+function CardState({ state, why, holders, health }: Card) {
+  if (state === 'free') return <State word="ok">free</State>;
+  if (state === 'unusable') return <State word={health === 'failing' ? health : 'warn'}>{why}</State>;
+  return holders.map(({ id, user }) => (
+    <a key={id} class="item" href={`#/jobs/${id}`}>
+      {user} {id}
+    </a>
+  ));
+}
+
 const cardColumns: readonly Column<Card>[] = [
   { title: 'Machine', cell: nameLink },
   { title: 'Model', cell: ({ model, device }) => model || device },
@@ -86,8 +111,7 @@ const cardColumns: readonly Column<Card>[] = [
   },
   { title: 'Busy', style: 'wide number', cell: ({ busyPercent }) => busyPercent >= 0 && `${busyPercent} %` },
   { title: 'Temperature', style: 'wide number', cell: ({ celsius }) => celsius >= 0 && `${celsius} °C` },
-  { title: 'Jobs', cell: ({ jobs }) => jobLinks(jobs) },
-  { title: 'Health', cell: ({ health, detail }) => <State word={health}>{detail || health}</State> },
+  { title: 'State', cell: CardState },
 ];
 
 function Cards({ members }: { readonly members: readonly OverviewMember[] }) {
@@ -109,14 +133,13 @@ function Cards({ members }: { readonly members: readonly OverviewMember[] }) {
 }
 
 export function Machines({ overview: { members } }: { readonly overview: Overview }) {
-  const isFine = (member: OverviewMember) => Number(stateOf(member)[0] === 'alive');
   return (
     <>
       <h2>{countText(members.length, 'machine')}</h2>
       <Table
         label="List of machines"
         columns={columns}
-        rows={members.toSorted((a, b) => isFine(a) - isFine(b))}
+        rows={members.toSorted(byTrouble)}
         idOf={({ name }) => name}
       />
       <Cards members={members} />
@@ -137,7 +160,10 @@ const serviceColumns: readonly Column<OverviewMember['services'][number]>[] = [
     title: 'State',
     cell: ({ state, detail }) => (
       <>
-        <State word={state} /> <span class="quiet">{detail}</span>
+        <State word={state} />{' '}
+        <span class="quiet">
+          <Advice text={detail} />
+        </span>
       </>
     ),
   },

@@ -2,7 +2,7 @@
 import type { GetUsageResponse__Output } from '../../api/gen/clusteros/v1/GetUsageResponse.ts';
 import { mibText } from '../../api/job-text.ts';
 import { linkTo, useAnswer } from '../data.ts';
-import { type Column, Problem, Share, Table } from '../parts.tsx';
+import { Advice, type Column, Problem, Share, Table } from '../parts.tsx';
 import { sum } from '../texts.ts';
 
 type Person = GetUsageResponse__Output['people'][number];
@@ -36,7 +36,13 @@ export function People() {
         <Table label="List of people" columns={columns} rows={people} idOf={({ user }) => user} />
       ) : (
         <p class="quiet">
-          {reply ? 'Nobody has an account yet. Run "clusterctl user add".' : 'Adding up jobs and files…'}
+          <Advice
+            text={
+              reply
+                ? 'Nobody has an account yet. Run "clusterctl user add NAME".'
+                : 'Adding up jobs and files…'
+            }
+          />
         </p>
       )}
     </>

@@ -149,7 +149,8 @@ test('a node creates a cluster and becomes its leader', async () => {
   for (const [path, text] of Object.entries({
     '': '<title>ClusterOS',
     'page.css': ':root',
-    'page.js': 'EventSource',
+    'page.js': '/api/overview',
+    'docs/first-jobs': 'Start a notebook',
   }))
     assert.ok((await page(path)).includes(text), path);
 });

@@ -24,7 +24,7 @@ step('two users have a project', async () => {
   await giveUv(people);
   await exec(
     people.a,
-    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --member ada bob',
+    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --member ada bob; clusterctl user access allow 100.64.0.0/24',
   );
   await ada(`printf '#!/bin/sh\\necho "$@"\\n' >simulate; chmod +x simulate
 mkdir -p datasets/birds; echo robin >datasets/birds/1
@@ -41,15 +41,6 @@ async function follow(script: string): Promise<string> {
   }
   const last = '$(squeue --me -h -t all -S -i -o %A | head -n 1)';
   const typed = replaced(script, { atlas: a.ip, ID: last });
-  if (script.includes('jupyter')) {
-    const config = await ada('clusterctl workspace start 2>/dev/null');
-    await exec(outside, `echo '${config}' >>/root/.ssh/config; systemd-run ${typed}`);
-    const ask = 'from urllib.request import urlopen; print(urlopen("http://localhost:8888/api").read())';
-    return (
-      (await untilOutput(outside, `python3 -c '${ask}'`, /"version"/)) +
-      (await ada('clusterctl workspace stop'))
-    );
-  }
   if (script.startsWith('ssh ')) return await exec(outside, `echo whoami | ${typed}`);
   return (await ada(typed)) + (await untilIdle());
 }
@@ -59,6 +50,7 @@ const expected: Readonly<Record<string, RegExp>> = {
   'Run your first jobs': /^ada$/m,
   'Run a script many times': /^--seed 100$/m,
   'Run an MPI program': /node-.\nnode-./,
+  'Start a notebook': /^http:\/\/100\.64\.0\.\d:/m,
   'Use Python': /Hello from project/,
   'Work with many small files': /\['1'\]/,
 };
@@ -82,7 +74,8 @@ step('two people take turns in one project folder', async () => {
 });
 
 step('a job from the terminal of a workspace runs as from a login', async () => {
-  await ada('clusterctl workspace start --gpus 1');
+  const config = await ada('clusterctl workspace start --gpus 1 2>/dev/null');
+  await exec(people.outside, `echo '${config}' >>/root/.ssh/config`);
   const job = `sbatch -Q -W -o inner --mem-per-cpu=100 --wrap 'srun hostname; printenv CUDA_VISIBLE_DEVICES || true'; cat inner`;
   assert.match(await exec(people.outside, `ssh workspace.lab "${job}"`), /^node-.\n$/);
   const script = 'touch started; until [ -e stopped ]; do sleep 1; done; echo survived';

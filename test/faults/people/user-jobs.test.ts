@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
-import { idForScancel } from '../../../src/integrations/slurm/controller/workload.ts';
+import { idForScancel } from '../../../src/integrations/slurm/reports/workload.ts';
 import { startCluster } from '../../harness/cluster/start.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
 import { exec } from '../../harness/exec.ts';

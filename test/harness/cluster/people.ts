@@ -39,13 +39,16 @@ export type People = Awaited<ReturnType<typeof startLab>>;
 export const sciencePackages = ['numpy', 'scipy', 'pandas'];
 
 /** Installs uv on the members. The outside machine stands in for PyPI. */
-export async function giveUv({ a, b, c, outside }: People): Promise<void> {
+export const giveUv = ({ a, b, c, outside }: People) => installUv([a, b, c], outside);
+
+/** @param outside stands in for PyPI, at the address `ip` */
+export async function installUv(members: readonly Host[], outside: Host, ip = outside.ip): Promise<void> {
   for (const names of [[...sciencePackages, 'jupyter', 'tzdata', 'six==1.17.0'], ['six==1.16.0']])
     must('cp', ['-aT', wheelsOf(debianTree('trixie', loginPackages), names), outside.outside('/opt/wheels')]);
   await exec(outside, 'systemd-run python3 -m http.server -d /opt/wheels 8000');
-  for (const host of [a, b, c]) {
+  for (const host of members) {
     copyFileSync(join(await downloadUv(ownArchitecture, cacheFolder), 'uv'), host.outside('/usr/bin/uv'));
-    host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${outside.ip}:8000/"]\n`);
+    host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${ip}:8000/"]\n`);
   }
 }
 

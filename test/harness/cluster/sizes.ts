@@ -31,7 +31,7 @@ echo ${rangeOf(cpu, threadsPerCore)} >cpu${cpu}/topology/thread_siblings_list`,
 ${topology.join('\n')}
 echo ${rangeOf(0, cpus.length)} | tee possible present >online
 printf 'processor\\t: %s\\n\\n' ${cpus.join(' ')} >../cpuinfo
-sed 's/^MemTotal:.*/MemTotal: ${memoryGib * 2 ** 20} kB/' /proc/meminfo >../meminfo
+sed 's/^MemTotal:.*/MemTotal: ${memoryGib * 2 ** 20} kB/; s/^MemAvailable:.*/MemAvailable: ${memoryGib * 3 * 2 ** 18} kB/' /proc/meminfo >../meminfo
 mount --bind . /sys/devices/system/cpu
 mount --bind ../cpuinfo /proc/cpuinfo
 mount --bind ../meminfo /proc/meminfo

@@ -17,6 +17,8 @@ const port = 8080;
 export interface KeyWish {
   /** Without tags, the key and the nodes that sign in with it belong to a user. */
   readonly tags?: readonly string[];
+  /** The ID of that user. Default: that of `lab`. */
+  readonly user?: string;
   readonly isReusable?: boolean;
   readonly isEphemeral?: boolean;
   /** Lifetime in Go's duration format. */
@@ -54,13 +56,18 @@ export abstract class Headscale {
     return this.child?.stdout.slice(-15).join('\n') ?? '';
   }
 
-  async createKey({ tags = [], isReusable, isEphemeral, life = '1h' }: KeyWish): Promise<string> {
+  /** Resolves with the ID of the new user, whose login is `name`. */
+  async createUser(name: string): Promise<string> {
+    return String(JSON.parse(await this.ask(['users', 'create', name])).id);
+  }
+
+  async createKey({ tags = [], user = '1', isReusable, isEphemeral, life = '1h' }: KeyWish): Promise<string> {
     const answer = await this.ask([
       'preauthkeys',
       'create',
       '--expiration',
       life,
-      ...(tags.length > 0 ? ['--tags', tags.join(',')] : ['--user', '1']),
+      ...(tags.length > 0 ? ['--tags', tags.join(',')] : ['--user', user]),
       ...(isReusable ? ['--reusable'] : []),
       ...(isEphemeral ? ['--ephemeral'] : []),
     ]);

@@ -17,7 +17,10 @@ const service = apiMethods;
 async function refusedTo(t: TestContext, callerOf: () => Promise<Caller>): Promise<readonly string[]> {
   const server = new Server();
   // The requests that pass the check fail later, because there is no agent.
-  server.addService(service, adminHandlers({ agent: { options: {} } } as AdminContext, callerOf));
+  server.addService(
+    service,
+    adminHandlers({ agent: { options: {}, state: { settings: {} } } } as AdminContext, callerOf),
+  );
   const address = `unix:${join(await temporaryFolder(t), 'socket')}`;
   await new Promise<void>((resolve, reject) =>
     server.bindAsync(address, ServerCredentials.createInsecure(), error =>
@@ -63,6 +66,8 @@ for (const [rank, role] of accessRoles.entries())
     const caller: Caller = { name: 'ada', grantee: 'ada', role, account: '' };
     // A viewer without an account owns no jobs.
     if (role === 'viewer') wanted.push('CancelJob');
+    // Nobody has a notebook or a link without a user of the cluster.
+    wanted.push('ListNotebooks', 'StartNotebook', 'CreateSignIn');
     // Without a munge credential, only an administrator may ask about backups, repair a project or get a kubeconfig.
     if (role !== 'administrator')
       wanted.push(

@@ -88,6 +88,7 @@ async function newCluster() {
     add: (name: string, uid?: number) =>
       addUser(admin, {
         user: { name, groups: [], sshKeys: [], renumberIn: [], ...(uid && { uid }) },
+        tailscaleLogin: '',
         dryRun: false,
         force: false,
       }),

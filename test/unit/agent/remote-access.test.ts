@@ -33,7 +33,7 @@ async function sessionOf(t: TestContext, role: string) {
   const access = new RemoteAccess({
     admin: { agent } as unknown as AdminContext,
     tailnet: { ip, ownerOf: async () => owner },
-    routes: () => ({}),
+    routes: {},
   });
   await waitFor(() => realHost().accepts(ip, remotePort, 1000), { what: 'the agent to listen' });
   const session = connect(`http://${ip}:${remotePort}`);

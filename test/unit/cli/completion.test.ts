@@ -38,7 +38,7 @@ test('the bash script completes words', isInstalled('bash') ? {} : { skip: 'need
     COMP_WORDS=(clusterctl '') COMP_CWORD=1; _clusterctl; printf '%s|' "\${COMPREPLY[@]:0:3}"`;
   const env = { PATH: `${dirname(launcher)}:${process.env.PATH}` };
   const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', script], { encoding: 'utf8', env });
-  assert.deepEqual([stdout, stderr], ['show|share|table|wide|json|yaml|name|init|join|invite|', '']);
+  assert.deepEqual([stdout, stderr], ['show|share|table|wide|json|yaml|name|workspace|job|top|', '']);
 });
 
 for (const shell of ['bash', 'zsh', 'fish'])

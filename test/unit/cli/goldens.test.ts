@@ -140,7 +140,7 @@ const config = {
 const getConfig = {
   version: 41,
   document: 'users:\n  - name: ada\n',
-  json: JSON.stringify({ users: config.users, access: config.access }),
+  json: JSON.stringify({ users: config.users, access: config.access, pageNetworks: [] }),
 };
 const harmless = { version: 41, changes: ['partition fast is added'] };
 const disruptive = {
@@ -367,10 +367,7 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['config apply -f /nowhere/cluster.yaml'],
     ['home set fs1:/home --yes', { getConfig, applyConfig: disruptive }],
     ['user list', { getConfig }],
-    [
-      'user add bea --uid 2001 --group lab',
-      { addUser: harmless, findAccounts: {}, listUsers: { users: [{ name: 'bea' }] } },
-    ],
+    ['user add bea --uid 2001 --group lab', { addUser: harmless, findAccounts: {}, getConfig }],
     ['user add ada', { addUser: refusal('FAILED_PRECONDITION', 'user-exists', 'user ada already exists') }],
     ['user remove ada', { removeUser: disruptive }],
     ['user set nobody --sudo', { getConfig }],
@@ -378,6 +375,16 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['user access grant ada@example.com operator --account ada', { getConfig, applyConfig: harmless }],
     ['user access revoke ada@example.com', { getConfig, applyConfig: harmless }],
     ['user access revoke bob@example.com', { getConfig }],
+    ['user access allow 192.168.1.0/24', { getConfig, applyConfig: harmless }],
+    ['user access disallow 192.168.1.0/24', { getConfig }],
+    [
+      'user sign-in',
+      { createSignIn: { link: 'http://100.64.0.1:745/#/sign-in?user=ada&code=x', lifeMs: 600_000 } },
+    ],
+    [
+      'user add --group lab ada --tailscale-login ada@example.com',
+      { getConfig, addUser: harmless, findAccounts: {} },
+    ],
   ],
   'commands about Kubernetes': [
     ['k3s kubeconfig', kubernetesWith(kubeconfig('atlas'))],

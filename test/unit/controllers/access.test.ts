@@ -39,7 +39,15 @@ test('a login that only looks like another one does not get its role', () => {
   assert.equal(grantOf('Kim@KTH.se')?.role, 'administrator');
   for (const login of ['\u212Aim@kth.se', 'eve@\u212Ait.edu']) assert.equal(grantOf(login), undefined, login);
   const read = settingsFrom({ entries: [{ who: '\u212Aim@kth.se', role: 'viewer' }] });
-  assert.deepEqual(read, { entries: [{ who: '\u212Aim@kth.se', role: 'viewer' }] });
+  assert.deepEqual(read, { entries: [{ who: '\u212Aim@kth.se', role: 'viewer' }], networks: [] });
+});
+
+test('an account counts only for one person, because it lets her run programs', () => {
+  for (const who of ['*@example.com', 'tag:ci']) {
+    const identity = { login: 'eve@example.com', tags: who === 'tag:ci' ? [who] : [], isShared: false };
+    const grant = grantFor({ entries: [{ who, role: 'viewer', account: 'ada' }] }, identity);
+    assert.deepEqual(grant, { role: 'viewer', account: undefined });
+  }
 });
 
 test('a device from another tailnet gets a role only by its full login', () => {

@@ -11,7 +11,7 @@ import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook
 import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { realHost } from '../../../src/host/host.ts';
 import { entriesAt } from '../../../src/host/owners.ts';
-import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/workload.ts';
+import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/reports/workload.ts';
 import { backupSettingsShape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';

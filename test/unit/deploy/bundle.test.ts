@@ -7,16 +7,14 @@ import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fromJSON, type MethodDefinition } from '@grpc/proto-loader';
 import { architectures } from '../../../deploy/package/architectures.ts';
 import { bundle } from '../../../deploy/package/bundle.ts';
 import { unitsOf } from '../../../deploy/package/clusteros.ts';
-import { definitionModule } from '../../../deploy/package/definitions.ts';
 import { programs } from '../../../deploy/package/program/names.ts';
 import { addonName, loadAddon } from '../../../deploy/package/program/native-addon.ts';
+import { schemaModule } from '../../../deploy/package/schema-module.ts';
 import { loadConfig } from '../../../src/agent/config.ts';
-import { definition } from '../../../src/api/definition.ts';
-import { options } from '../../../src/api/definition-options.ts';
+import { schema } from '../../../src/api/schema.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const files = join(root, 'deploy/package/files');
@@ -39,38 +37,20 @@ test('every program that a unit starts is in the executable', () => {
       assert.ok(Object.hasOwn(programs, name), `${unit} starts ${name}`);
 });
 
-test('the definitions in the bundle match proto/', () => {
-  const [, json = ''] = /fromJSON\((.*), options\);/.exec(definitionModule(root)) ?? [];
-  const inside = fromJSON(JSON.parse(json), options);
-  assert.deepEqual(Object.keys(inside).sort(), Object.keys(definition).sort());
-  const shapes = (of: typeof definition) =>
-    Object.fromEntries(Object.entries(of).map(([name, each]) => [name, shapeOf(each)]));
-  assert.deepEqual(shapes(inside), shapes(definition));
+test('the definitions in the bundle match proto/', async () => {
+  const inside = await import(`data:text/javascript,${encodeURIComponent(schemaModule(root))}`);
+  assert.deepEqual(inside.schema, schema);
 });
 
-/** Returns the parts of a definition that can be compared, without functions and file names. */
-function shapeOf(each: (typeof definition)[string]): unknown {
-  if ('type' in each) return each.type;
-  const methods = Object.entries(each) as [string, MethodDefinition<object, object>][];
-  return methods.map(([name, { path, requestStream, responseStream, requestType, responseType }]) => [
-    name,
-    path,
-    requestStream,
-    responseStream,
-    requestType.type,
-    responseType.type,
-  ]);
-}
-
 test('the bundle neither reads files of the checkout nor contains its path', async () => {
-  const { code, packages } = await bundle({ root, version: '9.8.7', addonSha256: 'ab' });
-  const text = Buffer.from(code).toString();
+  const { modules, packages } = await bundle({ root, version: '9.8.7', addonSha256: 'ab' });
+  const text = [...modules.values()].join('').replaceAll('\\\n', '');
   assert.ok(!text.includes(root), 'the bundle contains the path of the checkout');
   for (const [what, is] of [
     ['9.8.7', true],
     ['node-gyp-build', false],
     ['../../package.json', false],
-    ['PeerService:{methods', true],
+    ['"PeerService":{', true],
   ] as const)
     assert.equal(text.includes(what), is, what);
   assert.ok(packages.includes('node_modules/@grpc/grpc-js'));

@@ -40,6 +40,7 @@ const rules: Readonly<Record<string, Rule>> = {
   agent: {
     folders: [
       'tasks',
+      'jobs',
       'model',
       'membership',
       'election',

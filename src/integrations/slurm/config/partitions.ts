@@ -1,5 +1,6 @@
 // Lists the partitions that slurmctld has: those of the lab, and the two that ClusterOS adds. Pure.
-import { background, minutesOf, type Partition, type SlurmSettings } from '../../../model/slurm.ts';
+import { background, type Partition, type SlurmSettings } from '../../../model/slurm.ts';
+import { minutesOf } from '../../../model/time.ts';
 
 export type SlurmPartition = Partition & { readonly needsGpu?: true };
 

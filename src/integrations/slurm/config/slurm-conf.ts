@@ -3,7 +3,8 @@
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../../host/file-text.ts';
 import { scratchFolder } from '../../../model/scratch.ts';
-import { background, minutesOf, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
+import { background, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
+import { minutesOf } from '../../../model/time.ts';
 import {
   arraySizeMax,
   fairShareWeight,

@@ -8,12 +8,12 @@ import { groupOf, type JobFacts } from '../../../model/jobs.ts';
 import type { RequestOf } from '../../../model/requests.ts';
 import { sendsRecords } from '../accounting/registration.ts';
 import { outputOf } from '../commands.ts';
-import { cancelMark, nameFrom, tasksIn } from '../controller/workload.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 import { ask, mibFrom, resourceIn } from './queries.ts';
 import { isRefused, refusedState, waitsForRoom } from './reasons.ts';
 import { needOf, shortageOf } from './shortage.ts';
+import { cancelMark, nameFrom, tasksIn } from './workload.ts';
 
 /** The name of each field in squeue(1) and in sacct(1). */
 const fields = {

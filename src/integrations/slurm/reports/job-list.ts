@@ -4,20 +4,22 @@ import { randomUUID } from 'node:crypto';
 import { CostlyAnswers } from '../../../host/costly-answers.ts';
 import type { Host } from '../../../host/host.ts';
 import { readScript } from '../../../host/scripts.ts';
-import { groupOf, type JobRow } from '../../../model/jobs.ts';
+import { groupOf, type JobRow, type JobSortKey } from '../../../model/jobs.ts';
 import type { AnswerTo, RequestOf } from '../../../model/requests.ts';
 import { messageOf } from '../../../model/service-error.ts';
+import { limitAtMsFrom } from '../../../model/time.ts';
 import { linesOf } from '../accounting/history.ts';
-import { jobRecords } from '../commands.ts';
-import { nameFrom, tasksIn } from '../controller/workload.ts';
+import { namedJobRecords } from '../commands.ts';
 import { isRefused, reasonOf, refusedState, whyRefused } from './reasons.ts';
+import { gpuFields, gpusFrom } from './shortage.ts';
+import { jobFields, nameFrom, tasksIn } from './workload.ts';
 
 const finishedMax = 10_000;
 const rowsMax = 100;
 /** A slower answer serves the next request. */
 const accountingWaitMs = 5000;
 /** The agent keeps each list in memory for a while, and this is about 100,000 jobs. */
-const listBytesMax = 12 * 2 ** 20;
+const listBytesMax = 18 * 2 ** 20;
 const finishedScript = readScript(new URL('./finished.sh', import.meta.url));
 /** People expect to see a job that they have just submitted or cancelled. */
 const queued = new CostlyAnswers<readonly Part[]>(20);
@@ -28,10 +30,11 @@ export type Part = Omit<JobRow, 'tasks' | 'note'> & { readonly count: number; re
 
 const msFrom = (seconds = '') => (Number(seconds) || 0) * 1000;
 
-/** @param fields ID, user, state, reason, partition, nodes, cores, three times and the name */
+/** @param fields as in {@link jobFields} */
 function partFrom(fields: readonly string[], count: number): Part {
   const [id = '', user = '', words = '', reason = '', partition = '', nodes = '', cores, ...rest] = fields;
-  const [submitted, started, ended, ...name] = rest;
+  const [submitted, started, ended, , ...last] = rest;
+  const name = last.splice(gpuFields.length);
   const [given = ''] = words.split(' ');
   const hasNodes = nodes !== '' && !nodes.startsWith('None');
   const state = isRefused({ state: given, hasNodes, seconds: Number(ended) - Number(submitted) })
@@ -50,6 +53,8 @@ function partFrom(fields: readonly string[], count: number): Part {
     submittedAtMs: msFrom(submitted),
     startedAtMs: group === 'waiting' ? 0 : msFrom(started),
     endedAtMs: group === 'waiting' || group === 'running' ? 0 : msFrom(ended),
+    gpus: gpusFrom(last),
+    limitAtMs: group === 'running' ? limitAtMsFrom(started, ended) : 0,
     count: count - 1 + tasksIn(id),
   };
 }
@@ -68,8 +73,7 @@ function folded(parts: readonly Part[]): Part[] {
 }
 
 async function fromQueue(host: Host): Promise<readonly Part[]> {
-  const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%e', '%j'];
-  const { records } = await jobRecords(host, fields, ['--states=all'], listBytesMax);
+  const { records } = await namedJobRecords(host, jobFields, ['--states=all'], listBytesMax);
   return folded(records.map(record => partFrom(record, 1)));
 }
 
@@ -78,7 +82,9 @@ async function fromAccounting(host: Host): Promise<readonly Part[]> {
   const lines = await linesOf(host, finishedScript, [separator, String(finishedMax)], listBytesMax);
   return lines.map(line => {
     const [ended = '', count, , ...fields] = line.split(separator);
-    return partFrom(fields.toSpliced(9, 0, ended), Number(count));
+    const [resources = '', ...name] = fields.splice(9);
+    // The accounting's totals always have the GPUs, so the other fields for them stay empty.
+    return partFrom([...fields, ended, '', resources, '', '', '', ...name], Number(count));
   });
 }
 
@@ -102,6 +108,7 @@ export function rowsFrom(queue: readonly Part[], recorded: readonly Part[]): Job
     return parts.slice(0, 1).map(first => {
       const { count, reason, ...row } = first;
       const tasks = isArray ? parts.map(({ state, count }) => ({ state, count })) : [];
+      const running = first.state === 'RUNNING' ? count : 1;
       const endedAtMs = isActive(first) ? 0 : Math.max(...parts.map(each => each.endedAtMs));
       return {
         ...row,
@@ -109,7 +116,8 @@ export function rowsFrom(queue: readonly Part[], recorded: readonly Part[]): Job
         tasks,
         endedAtMs,
         note: noteOn(first.state, reason),
-        cores: row.cores * (first.state === 'RUNNING' ? count : 1),
+        cores: row.cores * running,
+        gpus: row.gpus * running,
       };
     });
   });
@@ -121,9 +129,44 @@ export function rowsFrom(queue: readonly Part[], recorded: readonly Part[]): Job
   );
 }
 
-/** Pure. */
-export function filtered(rows: readonly JobRow[], filter: RequestOf<'slurm.jobs'>): AnswerTo<'slurm.jobs'> {
+/** The jobs with which ClusterOS has tested a machine. Anybody can use these names, so a job that still holds something is never hidden. */
+const isPastTest = (row: JobRow) => rankOf(row) >= 2 && ['clusteros-join', 'doctor-test'].includes(row.name);
+
+/** Undefined if the job has no such value. Those jobs come last in both directions. */
+const sortValues: Readonly<Record<JobSortKey, (row: JobRow, nowMs: number) => number | string | undefined>> =
+  {
+    id: ({ id }) => Number.parseInt(id, 10),
+    name: ({ name }) => name.toLowerCase(),
+    user: ({ user }) => user,
+    state: rankOf,
+    gpus: ({ gpus }) => gpus,
+    cores: ({ cores }) => cores,
+    elapsed: ({ startedAtMs, endedAtMs }, nowMs) =>
+      startedAtMs > 0 ? (endedAtMs || nowMs) - startedAtMs : undefined,
+    left: ({ limitAtMs }) => limitAtMs || undefined,
+    submitted: ({ submittedAtMs }) => submittedAtMs,
+  };
+
+function sorted(rows: readonly JobRow[], sort: string, nowMs: number): readonly JobRow[] {
+  if (sort === '') return rows;
+  const direction = sort.startsWith('-') ? -1 : 1;
+  const sortValue = sortValues[sort.replace('-', '') as JobSortKey];
+  return rows.toSorted((one, other) => {
+    const a = sortValue(one, nowMs);
+    const b = sortValue(other, nowMs);
+    if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+    return direction * (Number(a > b) - Number(a < b));
+  });
+}
+
+/** Our own test jobs appear only in a search. Pure. @param nowMs on the wall clock */
+export function filtered(
+  all: readonly JobRow[],
+  filter: RequestOf<'slurm.jobs'>,
+  nowMs: number,
+): AnswerTo<'slurm.jobs'> {
   const text = filter.text.toLowerCase();
+  const rows = text === '' ? all.filter(row => !isPastTest(row)) : all;
   const matching = rows.filter(
     row =>
       (filter.user === '' || row.user === filter.user) &&
@@ -133,7 +176,7 @@ export function filtered(rows: readonly JobRow[], filter: RequestOf<'slurm.jobs'
   );
   const users = [...new Set(rows.map(({ user }) => user))].sort();
   return {
-    jobs: matching.slice(filter.offset, filter.offset + rowsMax),
+    jobs: sorted(matching, filter.sort, nowMs).slice(filter.offset, filter.offset + rowsMax),
     total: matching.length,
     users,
     problem: '',
@@ -149,5 +192,8 @@ export async function listJobs(host: Host, filter: RequestOf<'slurm.jobs'>): Pro
     Promise.race([recorded, late]),
   ]);
   const hasFailed = typeof past === 'string';
-  return { ...filtered(rowsFrom(queue, hasFailed ? [] : past), filter), problem: hasFailed ? past : '' };
+  return {
+    ...filtered(rowsFrom(queue, hasFailed ? [] : past), filter, Date.now()),
+    problem: hasFailed ? past : '',
+  };
 }

@@ -5,12 +5,12 @@ import { readScript } from '../../../host/scripts.ts';
 import { runAsUser } from '../../../host/systemd.ts';
 import type { AnswerTo, RequestOf } from '../../../model/requests.ts';
 
-const bytesMax = 16_384;
-const linesMax = 20;
+/** Twenty lines get this much, because a progress bar needs a lot for one. More lines get up to four times as much. */
+const usualBytes = 16_384;
 const script = readScript(new URL('./output.sh', import.meta.url));
 
 /** A progress bar rewrites its line after a carriage return, and colours are escape sequences (ECMA-48, section 5.4). Pure. */
-export function lastLines(text: string): string {
+export function lastLines(text: string, linesMax = 20): string {
   const lines = text
     .replace(/\p{Cc}\[[\d;?]*[a-zA-Z]/gu, '')
     .trimEnd()
@@ -23,13 +23,14 @@ export function lastLines(text: string): string {
 
 export async function jobOutput(
   host: Host,
-  { uid, path }: RequestOf<'slurm.jobOutput'>,
+  { uid, path, lines }: RequestOf<'slurm.jobOutput'>,
 ): Promise<AnswerTo<'slurm.jobOutput'>> {
   const [[, , , gid] = []] = await entriesOf(host, 'passwd', [String(uid)]);
   if (gid === undefined) return { text: '', problem: "the job's owner no longer has an account" };
   const owner = [`--reuid=${uid}`, `--regid=${gid}`, '--init-groups'];
+  const bytesMax = usualBytes * Math.min(4, Math.ceil(lines / 20));
   const command = [...owner, 'bash', '-s', '--', path, String(bytesMax)];
   const { exitCode, stdout, stderr } = await runAsUser(host, command, { input: script, timeoutMs: 10_000 });
-  if (exitCode === 0) return { text: lastLines(stdout), problem: '' };
+  if (exitCode === 0) return { text: lastLines(stdout, lines), problem: '' };
   return { text: '', problem: lastLines(stderr) || 'its disk does not answer' };
 }

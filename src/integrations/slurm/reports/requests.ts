@@ -2,13 +2,18 @@
 import type { RequestHandlers } from '../../../reconcile/counterparts.ts';
 import type { Context } from '../../../reconcile/definition.ts';
 import { loadOver, usedHours } from '../accounting/history.ts';
-import { cancelJob, workloadOn } from '../controller/workload.ts';
 import type { GpuUses } from './gpu-use.ts';
 import { jobFacts } from './job-facts.ts';
 import { listJobs } from './job-list.ts';
+import type { JobSamples } from './job-samples.ts';
 import { jobOutput } from './output.ts';
+import { cancelJob, workloadOn } from './workload.ts';
 
-export const reportRequests = (gpuUses: GpuUses, view: Context['view']): RequestHandlers => ({
+export const reportRequests = (
+  gpuUses: GpuUses,
+  samples: JobSamples,
+  view: Context['view'],
+): RequestHandlers => ({
   'slurm.workload': host => workloadOn(host),
   'slurm.cancelJob': cancelJob,
   'slurm.hours': async (host, period) => usedHours(host, await view(), period),
@@ -17,4 +22,5 @@ export const reportRequests = (gpuUses: GpuUses, view: Context['view']): Request
   'slurm.job': jobFacts,
   'slurm.jobOutput': jobOutput,
   'slurm.gpuUse': (host, { id }) => gpuUses.of(host, id),
+  'slurm.jobSamples': async (_host, { id }) => samples.of(id),
 });

@@ -1,6 +1,7 @@
 // Finds out which resource a waiting job lacks, and which jobs have it. SLURM itself says only "Resources" or "Priority".
 import type { Host } from '../../../host/host.ts';
 import { resourceKinds, type Shortage } from '../../../model/jobs.ts';
+import { limitAtMsFrom } from '../../../model/time.ts';
 import { countIn, nodesFrom, type SlurmNode, scontrol, wordIn } from '../commands.ts';
 import { ask, mibFrom, resourceIn } from './queries.ts';
 
@@ -43,6 +44,17 @@ function amountsOf(tres: string, nodeCount: number, perNode: string, perJob: str
     return Math.max(nodeCount * inText(perNode), inText(perJob));
   };
   return { ...counted, gpus: counted.gpus || total('gpu'), shards: counted.shards || total('shard') };
+}
+
+/** The fields of squeue(1) that {@link gpusFrom} reads. */
+export const gpuFields = ['tres-alloc', 'NumNodes', 'tres-per-node', 'tres-per-job'] as const;
+
+/** The number of GPUs that a job has or asks for, on all its nodes. Pure. */
+export function gpusFrom(fields: readonly string[]): number {
+  const [tres = '', count = '', perNode = '', perJob = ''] = fields;
+  // A queue can have 100,000 jobs without any.
+  if (!fields.some(each => each.includes('gpu'))) return 0;
+  return amountsOf(tres, Number.parseInt(count, 10) || 1, perNode, perJob).gpus;
 }
 
 /** Pure. @param nodes those that the job has named */
@@ -148,9 +160,6 @@ async function rowsOf(
     .map(line => line.split('|'));
 }
 
-/** SLURM expects a job without a time limit to run for a year. */
-const endlessS = 365 * 86_400;
-
 async function holdersOf(host: Host, resource: Resource, nodes: readonly string[]) {
   const fields =
     'JobArrayID UserName NodeList StartTime EndTime tres-alloc NumNodes tres-per-node tres-per-job'.split(
@@ -160,13 +169,12 @@ async function holdersOf(host: Host, resource: Resource, nodes: readonly string[
   const holders = rows.map(
     ([id = '', user = '', names = '', startS, endS, tres = '', count, perNode = '', perJob = '']) => {
       const amounts = amountsOf(tres, Number(count) || 1, perNode, perJob);
-      const hasLimit = Number(endS) - Number(startS) < endlessS;
       return {
         id,
         user,
         nodes: names,
         amount: amounts[resource],
-        untilMs: hasLimit ? 1000 * Number(endS) : 0,
+        untilMs: limitAtMsFrom(startS, endS),
       };
     },
   );

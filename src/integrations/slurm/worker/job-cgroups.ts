@@ -46,16 +46,23 @@ export async function hasLostScope(host: Host): Promise<boolean> {
 /** slurmd cannot create its scope while systemd remembers a failed one. @throws ServiceError */
 export const resetFailedScope = (host: Host) => systemctl(host, 'reset-failed', '*slurmstepd.scope');
 
-/** Returns the control groups with the user's programs, one for each step. They do not contain slurmstepd. @param job an ID; default: all */
-async function stepGroups(host: Host, job = '\\d+'): Promise<readonly string[]> {
+/** Returns the control groups whose path below the scope for jobs matches `patterns`, one for each level. */
+async function groupsMatching(host: Host, ...patterns: readonly RegExp[]): Promise<readonly string[]> {
   let paths: readonly string[] = [folders.scopes];
-  for (const pattern of [/slurmstepd\.scope$/, new RegExp(`^job_${job}$`), /^step_/, /^user$/]) {
+  for (const pattern of [/slurmstepd\.scope$/, ...patterns]) {
     const below = async (path: string) =>
       (await host.listFolder(path)).filter(name => pattern.test(name)).map(name => `${path}/${name}`);
     paths = (await Promise.all(paths.map(below))).flat();
   }
   return paths;
 }
+
+/** Returns the control group of each job. Its name ends with the job's ID. */
+export const jobGroups = (host: Host) => groupsMatching(host, /^job_\d+$/);
+
+/** Returns the control groups with the user's programs, one for each step. They do not contain slurmstepd. @param job an ID; default: all */
+const stepGroups = (host: Host, job = '\\d+') =>
+  groupsMatching(host, new RegExp(`^job_${job}$`), /^step_/, /^user$/);
 
 export const hasConfinedJobs = async (host: Host) => (await stepGroups(host)).length > 0;
 

@@ -6,7 +6,8 @@ import { associationFrom, limitsFor, optionsOf } from '../../../../src/integrati
 import { defaultsFor, type Machine } from '../../../../src/integrations/slurm/config/job-defaults.ts';
 import { ownKeyIn, slurmConfText } from '../../../../src/integrations/slurm/config/slurm-conf.ts';
 import { cardCores } from '../../../../src/integrations/slurm/worker/card-cores.ts';
-import { defaultSettings, minutesOf, slurmShape } from '../../../../src/model/slurm.ts';
+import { defaultSettings, slurmShape } from '../../../../src/model/slurm.ts';
+import { minutesOf } from '../../../../src/model/time.ts';
 import type { User } from '../../../../src/model/users.ts';
 
 const server: Machine = { cpus: 32, threadsPerCore: 1, memoryMib: 120_000, cards: 4 };

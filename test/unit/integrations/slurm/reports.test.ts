@@ -87,6 +87,8 @@ const part = (id: string, state: string, count = 1, endedAtMs = 0): Part => ({
   partition: 'main',
   nodes: '',
   cores: 1,
+  gpus: 0,
+  limitAtMs: 0,
   submittedAtMs: 0,
   startedAtMs: 0,
 });
@@ -110,12 +112,33 @@ test('an array is one row, and a job that both sources know appears once', () =>
     ['1 RUNNING 2 91 6', '2 PENDING', '3 COMPLETED', '4 TIMEOUT'],
   );
   const ids = (filter: object) =>
-    filtered(rows, { user: '', state: '', text: '', offset: 0, ...filter })
+    filtered(rows, { user: '', state: '', text: '', offset: 0, sort: '', ...filter }, 0)
       .jobs.map(({ id }) => id)
       .join();
   assert.deepEqual(
     [{ state: 'failed' }, { state: 'failed', user: 'bob' }, { text: 'JOB-3' }, { offset: 3 }].map(ids),
     ['1,4', '4', '3', '4'],
+  );
+});
+
+test('jobs can be sorted, and our own past tests appear only in a search', () => {
+  const rows = rowsFrom(
+    [
+      { ...part('9', 'RUNNING'), gpus: 1, limitAtMs: 500 },
+      { ...part('10', 'RUNNING'), gpus: 4, limitAtMs: 300 },
+      part('11', 'PENDING'),
+      { ...part('12', 'COMPLETED'), name: 'clusteros-join' },
+      { ...part('13', 'RUNNING'), name: 'doctor-test' },
+    ],
+    [],
+  );
+  const ids = (filter: object) =>
+    filtered(rows, { user: '', state: '', text: '', offset: 0, sort: '', ...filter }, 0)
+      .jobs.map(({ id }) => id)
+      .join();
+  assert.deepEqual(
+    [{ sort: 'id' }, { sort: '-gpus' }, { sort: 'left' }, { sort: '-left' }, { text: 'join' }].map(ids),
+    ['9,10,11,13', '10,9,13,11', '10,9,13,11', '9,10,13,11', '12'],
   );
 });
 
@@ -173,7 +196,7 @@ test('a job at its time limit is not told to ask for more than it can get', () =
 
 test('a large array does not push other finished jobs out of the list', async t => {
   const line = (endS: number, id: string, state: string) =>
-    [endS, id, 'ada', state, 'None', 'main', 'atlas', 1, 1, 2, 'name'].join('z1');
+    [endS, id, 'ada', state, 'None', 'main', 'atlas', 1, 1, 2, 'cpu=1', 'name'].join('z1');
   const tasks = Array.from({ length: 500 }, (_, at) => line(1000 + at, `8_${at}`, 'COMPLETED'));
   const lines = await withRecords(
     t,

@@ -6,10 +6,12 @@ export interface AddUserRequest {
   'user'?: (_clusteros_v1_User | null);
   'dryRun'?: (boolean);
   'force'?: (boolean);
+  'tailscaleLogin'?: (string);
 }
 
 export interface AddUserRequest__Output {
   'user': (_clusteros_v1_User__Output | null);
   'dryRun': (boolean);
   'force': (boolean);
+  'tailscaleLogin': (string);
 }

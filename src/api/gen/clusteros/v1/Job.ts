@@ -13,6 +13,10 @@ export interface Job {
   'cores'?: (number);
   'submittedAtMs'?: (number | string | Long);
   'startedAtMs'?: (number | string | Long);
+  'rawId'?: (string);
+  'gpus'?: (number);
+  'limitAtMs'?: (number | string | Long);
+  'note'?: (string);
 }
 
 export interface Job__Output {
@@ -26,4 +30,8 @@ export interface Job__Output {
   'cores': (number);
   'submittedAtMs': (number);
   'startedAtMs': (number);
+  'rawId': (string);
+  'gpus': (number);
+  'limitAtMs': (number);
+  'note': (string);
 }

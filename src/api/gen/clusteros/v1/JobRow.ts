@@ -16,6 +16,8 @@ export interface JobRow {
   'startedAtMs'?: (number | string | Long);
   'endedAtMs'?: (number | string | Long);
   'tasks'?: readonly (_clusteros_v1_TaskCount)[];
+  'gpus'?: (number);
+  'limitAtMs'?: (number | string | Long);
 }
 
 export interface JobRow__Output {
@@ -31,4 +33,6 @@ export interface JobRow__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   'tasks': (_clusteros_v1_TaskCount__Output)[];
+  'gpus': (number);
+  'limitAtMs': (number);
 }

@@ -6,6 +6,7 @@ export interface ListJobsRequest {
   'state'?: (string);
   'text'?: (string);
   'offset'?: (number);
+  'sort'?: (string);
 }
 
 export interface ListJobsRequest__Output {
@@ -13,4 +14,5 @@ export interface ListJobsRequest__Output {
   'state': (string);
   'text': (string);
   'offset': (number);
+  'sort': (string);
 }

@@ -19,6 +19,9 @@ export interface NodeUse {
   'coresFree'?: (number);
   'memoryFreeMib'?: (number | string | Long);
   'gpusFree'?: (number);
+  'coresOffered'?: (number);
+  'memoryOfferedMib'?: (number | string | Long);
+  'whyClosed'?: (string);
 }
 
 export interface NodeUse__Output {
@@ -35,4 +38,7 @@ export interface NodeUse__Output {
   'coresFree': (number);
   'memoryFreeMib': (number);
   'gpusFree': (number);
+  'coresOffered': (number);
+  'memoryOfferedMib': (number);
+  'whyClosed': (string);
 }

@@ -1,22 +1,11 @@
 #!/bin/bash
-# The job of "clusterctl workspace". It runs sshd as the user, so sshd cannot admit anybody else, and all sessions stay within the job.
-# The job puts its port into its comment, or "error: " and a reason. It expects its host key in WORKSPACE_KEY.
-: "${image?}"
-say() {
-  for delay in 1 2 4 8 16 32 64; do scontrol update "JobId=$SLURM_JOB_ID" "Comment=$1" && return; sleep $delay; done
-  exit 1
-}
-fail() { say "error: $1"; exit 1; }
+# Follows common.sh in the job of an editor. It runs sshd as the user, so sshd cannot admit anybody else, and all sessions stay within the
+# job. It expects its host key in WORKSPACE_KEY.
+: "${work:?}" "${image?}"
 [ -x /usr/sbin/sshd ] || fail 'sshd is missing: ask an administrator to run "clusterctl package add openssh-server"'
-work=$(mktemp -d) || fail 'the disk is full'
-# Editors leave daemons behind, which SLURM does not find on a machine without cgroups.
-trap 'grep -lszx "CLUSTEROS_WORKSPACE=$SLURM_JOB_ID" /proc/[0-9]*/environ | cut -d/ -f3 | xargs -r kill -KILL; rm -rf "$work"' EXIT
-trap exit TERM
 (umask 077; echo "$WORKSPACE_KEY" >"$work/key")
 unset WORKSPACE_KEY
 if [ -n "$image" ]; then
-  say "pulling $image"
-  "${container:?}" "container-image=$image" -- true 2>"$work/errors" || fail "$(sed -n 's/^\(error\|hint\|FATAL\): *//p' "$work/errors" | paste -sd ' ')"
   printf '%s' "${enter:?}" >"$work/enter"
   chmod +x "$work/enter"
 fi

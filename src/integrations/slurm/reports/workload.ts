@@ -2,17 +2,28 @@
 import type { Host } from '../../../host/host.ts';
 import { problemText } from '../../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../../model/requests.ts';
+import { limitAtMsFrom } from '../../../model/time.ts';
 import type { Allocation, Job, Workload } from '../../../model/workload.ts';
-import { countIn, jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
+import { countIn, namedJobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
+import { reasonOf } from './reasons.ts';
+import { gpuFields, gpusFrom } from './shortage.ts';
 
-/** See squeue(1). The job name is the last field, because it can contain any character. */
-const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%j'];
+/** What {@link jobFrom} reads (squeue(1), --Format). The job name is the last field, because it can contain any character. */
+export const jobFields = [
+  ...'JobArrayID UserName State Reason Partition NodeList NumCPUs SubmitTime StartTime EndTime JobID'.split(
+    ' ',
+  ),
+  ...gpuFields,
+  'Name',
+];
+/** About 10,000 jobs. */
+const queueBytesMax = 2 * 2 ** 20;
 
 /** @throws ServiceError when slurmctld does not respond */
 export async function workloadOn(host: Host): Promise<Workload> {
   const [{ records, isTruncated }, nodes] = await Promise.all([
-    jobRecords(host, fields, []),
+    namedJobRecords(host, jobFields, [], queueBytesMax),
     scontrol(host, ['--details', '--oneliner', 'show', 'nodes']),
   ]);
   const jobs = jobsFrom(records);
@@ -30,10 +41,11 @@ export async function workloadOn(host: Host): Promise<Workload> {
   };
 }
 
-/** Shortens a long queue without hiding a user's few jobs behind somebody else's many. Keeps the order. */
+/** Shortens a long queue without hiding a user's few jobs behind somebody else's many, or a job that has a GPU. Keeps the order. */
 export function sampleOf(jobs: readonly Job[]): Job[] {
   const groups = Map.groupBy(jobs, ({ user, state }) => `${user} ${state}`).values();
-  const ranked = [...groups].flatMap(group => [...group.entries()]).sort(([a], [b]) => a - b);
+  const rankOf = ([at, { gpus, startedAtMs }]: [number, Job]) => (gpus > 0 && startedAtMs > 0 ? -1 : at);
+  const ranked = [...groups].flatMap(group => [...group.entries()]).sort((a, b) => rankOf(a) - rankOf(b));
   const kept = new Set(ranked.slice(0, jobsListedMax).map(([, job]) => job));
   return jobs.filter(job => kept.has(job));
 }
@@ -72,7 +84,8 @@ export const nameFrom = (text: string, lengthMax = jobNameLengthMax) =>
 
 function jobFrom(record: readonly string[]): Job {
   const [id = '', user = '', state = '', reason = '', partition = '', nodes = '', ...rest] = record;
-  const [cores, submittedS, startedS, ...name] = rest;
+  const [cores, submittedS, startedS, endS, rawId = '', ...last] = rest;
+  const name = last.splice(gpuFields.length);
   const waits = state === 'PENDING';
   return {
     id,
@@ -86,8 +99,19 @@ function jobFrom(record: readonly string[]): Job {
     submittedAtMs: (Number(submittedS) || 0) * 1000,
     // For a pending job, SLURM reports the expected start time.
     startedAtMs: waits ? 0 : (Number(startedS) || 0) * 1000,
+    rawId,
+    gpus: gpusFrom(last),
+    limitAtMs: waits ? 0 : limitAtMsFrom(startedS, endS),
+    note: waits ? reasonOf(reason).why : '',
   };
 }
+
+/** By a node's state (sinfo(1), NODE STATE CODES). */
+const closedStates: readonly (readonly [RegExp, string])[] = [
+  [/DRAIN/, 'the machine is drained'],
+  [/RESERVED|MAINT/, 'the machine is reserved'],
+  [/NOT_RESPONDING|INVALID|^(?!IDLE|MIXED|ALLOCATED)/, 'SLURM cannot use the machine'],
+];
 
 /** Parses the output of `scontrol --details --oneliner show nodes`. */
 export function allocationsFrom(text: string): Allocation[] {
@@ -99,15 +123,18 @@ export function allocationsFrom(text: string): Allocation[] {
     const memoryMib = number('AllocMem');
     const gpus = gpusIn('GresUsed');
     const state = wordIn(line, 'State');
-    const takesJobs =
-      /^(IDLE|MIXED)/.test(state) && !/DRAIN|NOT_RESPONDING|RESERVED|MAINT|INVALID/.test(state);
-    const left = (count: number) => (takesJobs ? Math.max(0, count) : 0);
+    const [, whyClosed = ''] = closedStates.find(([pattern]) => pattern.test(state)) ?? [];
+    const left = (count: number) => (whyClosed === '' ? Math.max(0, count) : 0);
+    const offered = {
+      cores: number('CPUEfctv'),
+      memoryMib: Math.max(0, number('RealMemory') - number('MemSpecLimit')),
+    };
     const free = {
-      cores: left(number('CPUEfctv') - cores),
-      memoryMib: left(number('RealMemory') - number('MemSpecLimit') - memoryMib),
+      cores: left(offered.cores - cores),
+      memoryMib: left(offered.memoryMib - memoryMib),
       gpus: left(gpusIn('Gres') - gpus),
     };
-    return { name: wordIn(line, 'NodeName'), cores, memoryMib, gpus, free };
+    return { name: wordIn(line, 'NodeName'), cores, memoryMib, gpus, free, offered, whyClosed };
   });
 }
 

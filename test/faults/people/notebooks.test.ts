@@ -1,0 +1,202 @@
+// Notebooks and the sign-in of the page, with real JupyterLab and Chromium, in a cluster without Tailscale.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import type { Browser } from 'playwright-core';
+import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
+import {
+  askAs,
+  asPerson,
+  lureTheBrowser,
+  misuseThePage,
+  openNotebook,
+  type Person,
+  requestNotebook,
+  runCell,
+  type Scene,
+  searchTheMachine,
+  startBoth,
+  until,
+} from '../../harness/cluster/notebooks.ts';
+import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
+import { giveUv, type People, startLab } from '../../harness/cluster/people.ts';
+import { giveSize } from '../../harness/cluster/sizes.ts';
+import { cards } from '../../harness/gpu/recorded.ts';
+import { giveCards } from '../../harness/gpu/stand-ins.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import { asRoot, journey } from '../../harness/journey.ts';
+import type { Host } from '../../harness/lab/host.ts';
+
+const step = journey(missingForBrowser());
+const guide = new Guide('faults/people/notebooks.test.ts');
+let people: People;
+let browser: Browser;
+let scene: Scene;
+after(async () => {
+  await browser?.close();
+  await people?.lab.stop();
+});
+
+async function prepare(host: Host): Promise<void> {
+  if (host.name !== 'node-a') return;
+  await giveSize(host, { sockets: 1, coresPerSocket: 12, threadsPerCore: 1, memoryGib: 16 });
+  await giveCards(host, [cards.t4, cards.t4]);
+}
+
+const linkIn = (text: string) => /^http:\S+$/m.exec(text)?.[0] ?? assert.fail(text);
+const signInLink = async (name: string) =>
+  linkIn(await people.ssh(name, people.a, 'clusterctl user sign-in'));
+
+/** Opens a link in a browser profile of its own. */
+async function visit(name: string, link: string): Promise<Person> {
+  const page = await (await browser.newContext()).newPage();
+  await page.goto(link);
+  return { name, page };
+}
+
+async function signIn(name: string): Promise<Person> {
+  const person = await visit(name, await signInLink(name));
+  await until(person.page, '#me', name);
+  return person;
+}
+
+step('nobody can sign in until the administrator allows the network', async () => {
+  people = await startLab({ prepare });
+  const { a, outside } = people;
+  await giveUv(people);
+  const welcome = await asRoot(a, 'clusterctl user add --ssh-key key.pub bob');
+  assert.match(welcome, /Send bob these lines:.*ssh bob@100\.64\.0\.1\n.*workspace start --jupyter/s);
+  assert.match((await people.login('ada', a, 'clusterctl user sign-in')).text, /user access allow NETWORK/);
+  const connect = `python3 -c 'import socket; print(socket.create_connection(("${a.ip}", 745)).recv(1))'`;
+  assert.match((await attempt(outside, connect)).text, /refused/);
+  await asRoot(a, 'clusterctl user access allow 10.9.9.0/24');
+  await untilOutput(outside, connect, /^b''/);
+  const values = { '192.168.1.0/24': `${outside.ip}/32` };
+  await guide.follow('Open the page without Tailscale', shellOn(a, '/root'), { values });
+  await guide.follow('clusterctl user access disallow NETWORK', shellOn(a, '/root'), {
+    values: { NETWORK: '10.9.9.0/24' },
+  });
+  await guide.follow('clusterctl user sign-in', script => a.run(['runuser', '-l', 'ada', '-c', script]));
+  guide.assertFinished();
+  browser = await openBrowser(outside);
+  const stranger = await visit('', `http://${a.ip}:745/`);
+  await until(stranger.page, '#waiting', 'clusterctl user sign-in');
+  for (const name of ['me', 'jobs', 'history', 'notebooks'])
+    assert.match(await askAs(stranger, name), /^401 /);
+  await stranger.page.getByRole('link', { name: 'Help' }).click();
+  await until(stranger.page, '#start-a-notebook', 'Start a notebook');
+  await stranger.page.close();
+});
+
+step('a link works once, and only for its user', async () => {
+  const link = await signInLink('ada');
+  const asBob = await visit('bob', link.replace('user=ada', 'user=bob'));
+  await until(asBob.page, 'main', 'this link has been used');
+  const ada = await visit('ada', link);
+  await until(ada.page, '#me', 'ada');
+  assert.doesNotMatch(ada.page.url(), /code/);
+  await until((await visit('ada', link)).page, 'main', 'this link has been used');
+  // Bob's link does not put her into his account unasked.
+  await ada.page.goto(await signInLink('bob'));
+  await until(ada.page, 'main', 'was signed in as ada');
+  await ada.page.getByRole('link', { name: 'Back to the cluster' }).click();
+  const session = await ada.page.evaluate('localStorage.session');
+  await ada.page.getByRole('button', { name: 'Sign out' }).click();
+  await until(ada.page, '#waiting', 'not signed in');
+  await ada.page.evaluate(`localStorage.session = '${session}'`);
+  assert.match(await askAs(ada, 'me'), /^401 /);
+  await Promise.all(browser.contexts().map(each => each.close()));
+});
+
+step('two users start notebooks on one machine, and each sees only her own card', async () => {
+  scene = await startBoth(people.a, await signIn('ada'), await signIn('bob'));
+  await assertUsable(scene.ada.page);
+});
+
+step('bob finds no secret of hers on the machine', () => searchTheMachine(scene));
+step("bob's own server gets nothing from her browser", () => lureTheBrowser(scene));
+step('she follows her job live, and the page gives bob neither its output nor her account', () =>
+  misuseThePage(scene),
+);
+
+step('a third notebook says why it waits, and a wrong folder is refused at once', async () => {
+  const { ada } = scene;
+  await requestNotebook(ada, /^1 × T4 \(you will wait\)/, 'nowhere');
+  await until(ada.page, 'dialog', 'the folder /cluster/home/ada/nowhere does not exist');
+  await ada.page.getByRole('button', { name: 'Close' }).click();
+  await requestNotebook(ada, /^1 × T4/);
+  await until(ada.page, '[data-id=notebook-2]', /waiting not enough cores, memory or GPUs/);
+  const { text } = await people.login(
+    'ada',
+    people.a,
+    'clusterctl workspace start notebook-2 --jupyter --timeout 5s',
+  );
+  assert.match(text, /stays in the queue.*GPU.*\nerror: job \d+ has not started yet/s);
+  await ada.page.getByRole('button', { name: 'Stop notebook-2' }).click();
+  await ada.page.getByRole('button', { name: 'Confirm' }).click();
+  await untilOutput(people.a, 'squeue -h -t pending', /^$/);
+});
+
+step('her notebook and her session survive a closed laptop and a restart of the agent', async () => {
+  const { ada, lab } = scene;
+  await lab.close();
+  await asRoot(people.a, 'systemctl restart node-agent');
+  await untilOutput(people.a, 'ss -ltn', /:745 /);
+  await ada.page.reload();
+  const again = await openNotebook(ada);
+  assert.equal(again.link, scene.link);
+  await again.lab.locator('.jp-DirListing-item').filter({ hasText: 'Untitled.ipynb' }).waitFor();
+  const kernels = new URL(scene.link.replace('/lab?', '/api/kernels?'));
+  assert.equal(
+    await again.lab.evaluate(`fetch('${kernels}').then(async each => (await each.json()).length)`),
+    1,
+  );
+  await again.lab.close();
+});
+
+step('"user remove" ends the session and the notebook, also if the name is added again', async () => {
+  const { a } = people;
+  await asRoot(a, 'clusterctl user remove bob --yes');
+  await until(scene.bob.page, '#waiting', 'not signed in');
+  await untilOutput(a, 'squeue -h -o %u', /^ada\n$/);
+  await asRoot(a, 'clusterctl user add bob --ssh-key key.pub --yes');
+  assert.match(await askAs(scene.bob, 'me'), /^401 /);
+  await people.ssh('ada', a, 'clusterctl workspace stop');
+  await untilOutput(a, 'pgrep -a -u ada -f python; squeue -h', /^$/);
+  await Promise.all(browser.contexts().map(each => each.close()));
+});
+
+step("one command prints a link to the folder's environment, with SLURM's spellings", async () => {
+  const start = 'clusterctl workspace start --jupyter --time 4:00:00 --mem 1500 -c 2 --gres=gpu:1';
+  const output = await people.ssh(
+    'ada',
+    people.b,
+    `mkdir old; cd old; uv venv -q; uv pip install -q six==1.16.0; ${start}; squeue --me -h -o '%l %m %c %b'`,
+  );
+  assert.match(output, /^4:00:00 1500M 2 gres.gpu:1$/m);
+  const { page } = await visit('ada', linkIn(output));
+  assert.equal(
+    await runCell(page, '!python -c "import six; print(six.__version__)"; ls -A .venv/bin | grep -c jupyter'),
+    '1.16.0\n0',
+  );
+  await page.close();
+  await people.ssh('ada', people.b, 'clusterctl workspace stop');
+});
+
+step(
+  'an environment with its own Jupyter needs no uv, and settings that open it to others have no effect',
+  async () => {
+    const { a } = people;
+    await asPerson(
+      a,
+      'ada',
+      `mkdir own .jupyter -p; cd own; uv venv -q; uv pip install -q jupyterlab
+echo "c.ServerApp.token = c.PasswordIdentityProvider.token = ''; c.ServerApp.base_url = '/'" >../.jupyter/jupyter_server_config.py`,
+    );
+    await asRoot(a, 'mv /usr/bin/uv /root');
+    const start = (folder: string) =>
+      people.login('ada', a, `clusterctl workspace start --jupyter -w node-a --folder ${folder}`);
+    assert.match((await start('.')).text, /has ended: found neither JupyterLab 4 nor uv: .*clusteros-uv/);
+    const { page } = await visit('ada', linkIn((await start('own')).text).replace(/\?.*/, ''));
+    await page.locator('#password_input').waitFor();
+  },
+);

@@ -1,0 +1,86 @@
+// Notebooks from the page over a real tailnet, whose policy has only the grants that ClusterOS prints. Tailscale identifies the two people.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import type { Browser } from 'playwright-core';
+import { startAgents, untilCluster } from '../../harness/agents/agent-host.ts';
+import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
+import {
+  askAs,
+  asPerson,
+  lureTheBrowser,
+  misuseThePage,
+  type Person,
+  type Scene,
+  searchTheMachine,
+  startBoth,
+  until,
+} from '../../harness/cluster/notebooks.ts';
+import { installUv } from '../../harness/cluster/people.ts';
+import { giveSize } from '../../harness/cluster/sizes.ts';
+import { cards } from '../../harness/gpu/recorded.ts';
+import { giveCards } from '../../harness/gpu/stand-ins.ts';
+import { asRoot, journey } from '../../harness/journey.ts';
+import type { TailnetHost } from '../../harness/tailnet/tailnet-host.ts';
+import { TailnetLab } from '../../harness/tailnet/tailnet-lab.ts';
+import { missingForTailnet } from '../../harness/tailnet/tools.ts';
+import { waitFor } from '../../harness/wait-for.ts';
+
+const step = journey(missingForTailnet() ?? missingForBrowser());
+let tailnet: TailnetLab;
+let scene: Scene;
+const browsers: Browser[] = [];
+after(async () => {
+  for (const browser of browsers) await browser.close();
+  await tailnet?.stop();
+});
+
+/** Adds a user, and follows the lines that she is sent on her own laptop. */
+async function welcome(name: string, laptop: TailnetHost): Promise<Person> {
+  const { control, hosts } = tailnet;
+  const { host: member } = hosts[0] as TailnetHost;
+  const key = await control.createKey({ user: await control.createUser(name) });
+  laptop.writeSettings({ TAILSCALE_AUTHKEY: key, TAILSCALE_LOGIN_SERVER: control.url, TAILSCALE_TAGS: '' });
+  assert.equal((await laptop.boot('tailscale-auth')).exitCode, 0);
+  const lines = await asRoot(member, `clusterctl user add ${name} --tailscale-login ${name}`);
+  const [, address = ''] = /Web page: +(\S+)/.exec(lines) ?? assert.fail(lines);
+  assert.equal(await asPerson(member, name, 'clusterctl user sign-in'), `${address}/\n`);
+  const browser = await openBrowser(laptop.host);
+  browsers.push(browser);
+  const page = await (await browser.newContext()).newPage();
+  await waitFor(() => page.goto(address).then(Boolean, () => false), { what: `the page for ${name}` });
+  await until(page, '#me', name);
+  return { name, page };
+}
+
+step('two users start notebooks on one machine, and each sees only her own card', async () => {
+  tailnet = await TailnetLab.start(3, 3);
+  const [first, second, third] = tailnet.hosts as [TailnetHost, TailnetHost, TailnetHost];
+  const member = first.host;
+  await giveSize(member, { sockets: 1, coresPerSocket: 12, threadsPerCore: 1, memoryGib: 16 });
+  await giveCards(member, [cards.t4, cards.t4]);
+  await installUv([member], member, '127.0.0.1');
+  await tailnet.join(first);
+  await startAgents([member], {
+    settings: { bind: undefined, peers: undefined, 'integrations.tailscale.enabled': 'auto' },
+  });
+  await untilCluster(member, 200, 'healthy');
+  await tailnet.control.setPolicy(JSON.parse(`{${await asRoot(member, 'clusterctl invite grants')}}`));
+  scene = await startBoth(member, await welcome('ada', second), await welcome('bob', third));
+});
+
+step('bob finds no secret of hers on the machine', () => searchTheMachine(scene));
+step("bob's own server gets nothing from her browser", () => lureTheBrowser(scene));
+step('she follows her job live, and the page gives bob neither its output nor her account', () =>
+  misuseThePage(scene),
+);
+
+step('an entry that names root starts nothing, and "user remove" ends the access', async () => {
+  const { member, ada, bob } = scene;
+  await asRoot(member, 'clusterctl user access grant ada viewer --account root');
+  assert.match(
+    await askAs(ada, 'start-notebook', { minutes: 5 }),
+    /^403 .*not linked to a user of the cluster/,
+  );
+  assert.match(await asRoot(member, 'clusterctl user remove bob --yes'), /bob no longer has access/);
+  await until(bob.page, '#waiting', 'bob does not have access');
+});
