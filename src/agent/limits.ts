@@ -217,7 +217,9 @@ export const accessRetryMs = 10_000;
 /** Idle timeout for a web page's event stream. The agent sends data every two seconds unless it is overloaded. */
 export const streamTimeoutMs = 30_000;
 /** Maximum number of browser tabs that can have the web page open at once. The remaining connections (up to `httpConnectionsMax` in total) stay free for Prometheus and page loads. */
-export const overviewPagesMax = 20;
+export const overviewPagesMax = 60;
+/** Only tabs that are visible count. */
+export const overviewPagesOfPersonMax = 10;
 /** Timeout for responding to an HTTP request. The slowest handler waits up to 5 s for SLURM, and then for other members. */
 export const httpAnswerTimeoutMs = 15_000;
 /** Delay before connections are closed when the access settings change. This allows the user who made the change to receive the response. */

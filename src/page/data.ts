@@ -20,16 +20,21 @@ export interface Me {
 const sessionKey = 'session';
 const userKey = 'user';
 
-function headers(): Record<string, string> {
+function usualRequest(): RequestInit {
   const session = localStorage.getItem(sessionKey);
-  return { 'Content-Type': 'application/json', ...(session && { Authorization: `Bearer ${session}` }) };
+  const headers = {
+    'Content-Type': 'application/json',
+    ...(session && { Authorization: `Bearer ${session}` }),
+  };
+  // Any cookie is from another port of this machine.
+  return { headers, credentials: 'omit' };
 }
 
 /** Sends a request to src/agent/http/site.ts. @throws Error with the agent's explanation */
 export async function ask<Reply>(name: string, body: object = {}): Promise<Reply> {
   const response = await fetch(`/api/${name}`, {
+    ...usualRequest(),
     method: 'POST',
-    headers: headers(),
     body: JSON.stringify(body),
   });
   if (!response.ok) throw new Error((await response.text()).trim());
@@ -117,12 +122,26 @@ export function useOverview(): Feed {
   useEffect(() => {
     /** Resolves with the time until the next attempt. */
     const follow = async (): Promise<number> => {
-      const response = await fetch('/api/overview', { headers: headers() });
-      if ([401, 403].includes(response.status))
+      if (document.hidden) {
+        setState(before => ({ ...before, heardAtMs: Date.now() }));
+        return 500;
+      }
+      // After a laptop has slept, the connection may be dead without an error.
+      const silence = new AbortController();
+      const watch = () => setTimeout(() => silence.abort(), 2 * staleMs);
+      let timer = watch();
+      const response = await fetch('/api/overview', { ...usualRequest(), signal: silence.signal });
+      if ([401, 403, 503].includes(response.status))
         setState({ heardAtMs: Date.now(), refusal: (await response.text()).trim() });
       if (!response.ok) return staleMs / 2;
-      for await (const data of eventsIn(response))
+      for await (const data of eventsIn(response)) {
         setState({ overview: JSON.parse(data), heardAtMs: Date.now() });
+        // The agent serves only so many pages.
+        if (document.hidden) break;
+        clearTimeout(timer);
+        timer = watch();
+      }
+      silence.abort();
       return 1000;
     };
     // If the agent is out of reach, the page soon says that it is out of date.

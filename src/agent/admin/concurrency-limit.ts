@@ -1,14 +1,23 @@
 // Limits the costly requests that viewers have open at once. Every user of a member is a viewer.
 import type { EventEmitter } from 'node:events';
+import { settingsIn } from '../../model/users.ts';
 import type { AdminContext } from '../request/handler.ts';
 import { unavailable } from '../request/refusal.ts';
+
+/** The same text for all the ways in which one person can ask, and one text for all callers who could be anybody. */
+export function personOf({ agent, caller: { uid, account, grantee } }: AdminContext): string {
+  const own =
+    uid ??
+    (account === '' ? undefined : settingsIn(agent.state)?.users.find(({ name }) => name === account)?.uid);
+  return own === undefined ? grantee : `UID ${own}`;
+}
 
 export class ConcurrencyLimit {
   readonly #max: number;
   /** The caller of each open request. */
   readonly #open: string[] = [];
 
-  /** One caller gets at most half of `max`. */
+  /** One person gets at most a third of `max`, so a third stays free even if she also asks without a name. */
   constructor(max: number) {
     this.#max = max;
   }
@@ -28,11 +37,11 @@ export class ConcurrencyLimit {
     };
   }
 
-  #take({ caller }: AdminContext): () => void {
-    if (caller.role !== 'viewer') return () => {};
-    const key = `${caller.name} ${caller.uid}`;
+  #take(admin: AdminContext): () => void {
+    if (admin.caller.role !== 'viewer') return () => {};
+    const key = personOf(admin);
     const own = this.#open.filter(each => each === key);
-    if (this.#open.length >= this.#max || own.length >= this.#max / 2)
+    if (this.#open.length >= this.#max || own.length >= this.#max / 3)
       throw unavailable('busy', 'too many such requests are open: try again, or use sudo');
     this.#open.push(key);
     return () => void this.#open.splice(this.#open.indexOf(key), 1);

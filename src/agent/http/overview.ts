@@ -11,7 +11,8 @@ export class OverviewFeed {
   readonly #admin: LocalAdmin;
   readonly #message: () => Promise<string>;
   #workload: Workload__Output | undefined;
-  #pages = 0;
+  /** The reader of each open page. */
+  readonly #readers: string[] = [];
 
   constructor(admin: LocalAdmin) {
     this.#admin = admin;
@@ -26,7 +27,11 @@ export class OverviewFeed {
 
   /** Number of open pages. */
   get pages(): number {
-    return this.#pages;
+    return this.#readers.length;
+  }
+
+  pagesOf(reader: string): number {
+    return this.#readers.filter(each => each === reader).length;
   }
 
   /**
@@ -34,8 +39,8 @@ export class OverviewFeed {
    * closed.
    * @param mayWatch checked before each message, because the viewer may have lost access in the meantime
    */
-  async send(response: ServerResponse, mayWatch: () => Promise<boolean>): Promise<void> {
-    this.#pages += 1;
+  async send(response: ServerResponse, reader: string, mayWatch: () => Promise<boolean>): Promise<void> {
+    this.#readers.push(reader);
     while (!response.destroyed) {
       const message = await this.#message();
       if (!(await mayWatch())) response.destroy();
@@ -43,7 +48,7 @@ export class OverviewFeed {
       else if (!response.destroyed && !response.writableNeedDrain) response.write(message);
       await pause(overviewIntervalMs);
     }
-    this.#pages -= 1;
+    this.#readers.splice(this.#readers.indexOf(reader), 1);
   }
 
   async #collect(): Promise<Overview> {

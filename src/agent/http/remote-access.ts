@@ -134,6 +134,11 @@ export class RemoteAccess {
     const http = httpHandler(routes);
     const clients = new Map<string | undefined, Client>();
     const sockets = new Map<Socket, number>();
+    const forgetIdleClients = () => {
+      const connected = new Set([...sockets.keys()].map(each => each.remoteAddress));
+      for (const [remote, client] of clients)
+        if (!connected.has(remote) && clients.delete(remote)) client.close();
+    };
     const accept = async (socket: Socket) => {
       const remote = socket.remoteAddress;
       const others = [...sockets.keys()].filter(each => each.remoteAddress === remote);
@@ -150,11 +155,14 @@ export class RemoteAccess {
       if (first === undefined || socket.destroyed) return;
       sockets.set(socket, rank);
       socket.setTimeout(0);
+      if (clients.size >= usersSocketsMax) forgetIdleClients();
       const client = clients.getOrInsertComputed(remote, () => new Client(admin, () => callerOf(remote)));
-      if (!first.toString('latin1').startsWith('PRI ')) {
+      if (!tailnet || !first.toString('latin1').startsWith('PRI ')) {
         http(socket, client.pace);
         return;
       }
+      // A browser may still sign in, but clusterctl only gets its refusal.
+      if (rank < 0) setTimeout(() => socket.destroy(), httpRequestTimeoutMs).unref();
       // Only administrators send large requests, such as settings and backups.
       if (accessRoles[rank] === 'administrator') client.grpc(messageBytesMax).injectConnection(socket);
       else client.grpc(userMessageBytesMax).injectConnection(client.pace.wrap(socket));

@@ -6,9 +6,10 @@ import { json } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
 import { apiMethods } from '../../api/proto.ts';
+import { personOf } from '../admin/concurrency-limit.ts';
 import { answerTo } from '../admin/requests.ts';
 import { wireEvent } from '../handlers/events.ts';
-import { httpBodyBytesMax, overviewPagesMax, streamTimeoutMs } from '../limits.ts';
+import { httpBodyBytesMax, overviewPagesMax, overviewPagesOfPersonMax, streamTimeoutMs } from '../limits.ts';
 import type { Caller } from '../request/caller.ts';
 import type { AdminContext, AdminMethod } from '../request/handler.ts';
 import { denied, invalid, Refusal } from '../request/refusal.ts';
@@ -86,8 +87,9 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
       await admin.signIns.signOut(sessionIn(request));
       return jsonPage({});
     },
-    '/api/overview': async (_caller, request, response) => {
-      if (feed.pages >= overviewPagesMax)
+    '/api/overview': async (caller, request, response) => {
+      const person = personOf({ ...admin, caller });
+      if (feed.pages >= overviewPagesMax || feed.pagesOf(person) >= overviewPagesOfPersonMax)
         return linePage(
           503,
           'too many browser tabs are connected to this member: open the page on another member',
@@ -99,7 +101,7 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
           () => true,
           () => false,
         );
-      await feed.send(response, mayWatch);
+      await feed.send(response, person, mayWatch);
       return undefined;
     },
     'POST /api/member': api('GetMember'),

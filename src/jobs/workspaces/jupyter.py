@@ -37,7 +37,7 @@ def free_port():
             return port
         except OSError:
             continue
-    sys.exit(f"found no free port from {first} to {last}")
+    sys.exit(f"other programs have the ports {first} to {last}: choose another machine with --node, and tell an administrator")
 
 
 def hide_base_url(web_app):
@@ -50,6 +50,19 @@ def hide_base_url(web_app):
         return web_app.get_handler_delegate(request, ErrorHandler, {"status_code": 404})
 
     web_app.find_handler = find_guarded
+
+
+def forbid_debugger(server):
+    """The debugger would make the kernel listen on a TCP port, where every user of the machine could run code as this one."""
+    requests = "execute inspect complete history is_complete comm_info kernel_info shutdown interrupt usage"
+    requests += " create_subshell delete_subshell list_subshell"
+    others = ["input_reply", "comm_open", "comm_msg", "comm_close"]
+    server.kernel_manager.allowed_message_types = [f"{each}_request" for each in requests.split()] + others
+
+    def without_debugger(_handler, page):
+        return {**page, "disabledExtensions": [*page.get("disabledExtensions", []), "@jupyterlab/debugger-extension"]}
+
+    server.web_app.settings["page_config_hook"] = without_debugger
 
 
 async def announce(server):
@@ -104,5 +117,6 @@ options = {
 server = LabApp.initialize_server(argv=[f"--{name}={value}" for name, value in options.items()])
 server.identity_provider.token = token
 hide_base_url(server.web_app)
+forbid_debugger(server)
 server.io_loop.add_callback(announce, server)
 server.start()

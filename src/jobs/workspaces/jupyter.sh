@@ -43,9 +43,8 @@ jupyter=$!
 while kill -0 $jupyter && [ ! -s "$work/port" ]; do sleep 0.2; done
 if [ ! -s "$work/port" ]; then
   timeout 5 tail --pid=$log_keeper -f /dev/null
-  log=$(tr -s '[:space:]' ' ' <"$work/log")
-  log=${log//"$token"/...}
-  fail "Jupyter did not start: ${log//"$secret_path"/...}"
+  # The log may begin in the middle of a secret.
+  fail "Jupyter did not start: $(tr -s '[:space:]' ' ' <"$work/log" | sed -E 's/[0-9a-f]{8,}/.../g')"
 fi
 say "$(<"$work/port")"
 wait $jupyter || fail "Jupyter has ended with the exit code $?"

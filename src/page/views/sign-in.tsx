@@ -15,19 +15,20 @@ export function SignIn({ query }: { readonly query: URLSearchParams }) {
   const enter = () =>
     signIn(user, query.get('code') ?? '').then(restart, ({ message }: Error) => setProblem(message));
   // Somebody could send her his own link, so that she works in his account without noticing.
-  const isOtherUser = ![user, ''].includes(formerUser());
-  useEffect(() => void (isOtherUser || enter()), []);
+  const isKnown = formerUser() === user;
+  useEffect(() => void (isKnown && enter()), []);
   return (
     <main>
-      <h1>Sign in as {user}</h1>
-      {isOtherUser && (
-        <p>
-          This browser was signed in as {formerUser()}. {user} can see all that you do in the other account.{' '}
-          <button type="button" onClick={enter}>
-            Switch to {user}
-          </button>
-        </p>
-      )}
+      <h1>Are you {user}?</h1>
+      <p>
+        Go on only if this link is from your own login. The owner of this account can see all that you do in
+        it.
+      </p>
+      <p>
+        <button type="button" class="primary" onClick={enter}>
+          Sign in as {user}
+        </button>
+      </p>
       <Problem text={problem} />
       <a href="/">Back to the cluster</a>
     </main>

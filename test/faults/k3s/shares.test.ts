@@ -77,7 +77,7 @@ test('a larger share reaches the pods only after the job has ended', async () =>
   const output = await guide.follow('Divide machines between jobs and pods', shell, {
     values: { atlas: 'node-a' },
   });
-  assert.match(output, /^shares +system: \d+ MiB; logins: \d+ MiB; pods: \d cores?, 8192 MiB; jobs: /m);
+  assert.match(output, /^shares +system: \d+ MiB\n +logins: \d+ MiB\n +pods: \d cores?, 8192 MiB\n +jobs: /m);
   await untilOutput(
     cluster.first,
     `clusterctl status`,

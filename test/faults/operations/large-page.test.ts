@@ -1,5 +1,6 @@
-// Opens the page of a cluster with 5,000 real jobs. Thirty members would overload this computer, so the last step copies the six real ones
-// in the agent's replies. With SCREENSHOTS=1, it also writes the pictures for the documentation; with SCREENSHOTS=FOLDER, one of each view.
+// Opens the page of a cluster with 5,000 real jobs, as a user. Thirty members would overload this computer, so the last steps pick three of the
+// six real ones in the agent's replies, or copy them. With SCREENSHOTS=1, it also writes the pictures for the documentation; with
+// SCREENSHOTS=FOLDER, one of each view.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after } from 'node:test';
@@ -10,6 +11,7 @@ import { databaseSocket } from '../../../src/integrations/slurm/accounting/datab
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { controllerOf, labTree } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
+import { giveSize } from '../../harness/cluster/sizes.ts';
 import { startCluster } from '../../harness/cluster/start.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
@@ -28,14 +30,18 @@ const as = async (user: string, script: string) =>
   (await asRoot(a, `runuser -u ${user} -- bash -e <<'END'\ncd /tmp\n${script}\nEND`)).trim();
 const until = (selector: string, hasText: string | RegExp) =>
   page.locator(selector).filter({ hasText }).first().waitFor({ timeout: 180_000 });
-const open = (view: string) => page.goto(`http://127.0.0.1:7480/#/${view}`);
-let [array, failed] = ['', ''];
+const open = (view: string) => page.goto(`http://${a.ip}:745/#/${view}`);
+let [array, failed, training] = ['', '', ''];
 
 step('six members run a week of work, and have 5,000 jobs', async () => {
   lab = await startCluster({ hosts: 6, members: 0, tree: labTree(), accounting: true });
   a = lab.host('node-a');
   for (const [at, host] of lab.hosts.entries()) {
-    if (at === 1 || at === 2) await giveCards(host, [at === 1 ? cards.rtx3080 : cards.a6000]);
+    if (at === 1 || at === 2) {
+      await giveSize(host, { sockets: 1, coresPerSocket: 16, threadsPerCore: 1, memoryGib: 20 });
+      await giveCards(host, at === 1 ? [cards.rtx3080, cards.rtx3080] : [cards.a6000, cards.a6000]);
+    }
+    if (at === 4) await giveCards(host, [cards.t4]);
     await asRoot(host, 'systemctl enable --now node-agent');
   }
   await asRoot(a, 'clusterctl wait --for healthy --for members=6 --timeout 8m');
@@ -56,17 +62,30 @@ time_eligible = @at, time_start = @at := @at + crc32(id_job) % 2400, time_end = 
     `runuser -u slurm -- mariadb --no-defaults --socket=${databaseSocket} slurm_acct_db -e '${spread}'`,
   );
   failed = await as('ada', `sbatch --parsable --wait -J convert --wrap 'echo reading; ffmpeg' || true`);
-  await as('ada', `for n in 1; do ${quiet} -J train-$n -t 8:00:00 --gres=gpu:1 --wrap 'sleep 3000'; done`);
-  // A GPU counts as free only while its machine has a free core, and a drain waits for the jobs.
+  const epochs =
+    'for n in $(seq 3000); do echo epoch $n; timeout 0.$((n / 9 % 3 + 1)) sha1sum /dev/zero; sleep 0.7; done';
+  training = await as(
+    'ada',
+    `cd; sbatch --parsable -J train -t 8:00:00 -w node-b --gres=gpu:1 --wrap '${epochs}'`,
+  );
+  for (const [user, options] of Object.entries({
+    bob: '-J finetune -t 2-0 -w node-b',
+    cem: '-J segment -t 90 -w node-c',
+  }))
+    await as(user, `${quiet} ${options} --gres=gpu:1 --wrap 'sleep 3000'`);
+  // A drain waits for the jobs.
   array = await as(
     'bob',
     "sbatch --parsable -o /dev/null -J sweep -x node-b,node-c,node-e,node-f --array=1-2000%3 --wrap '[ $SLURM_ARRAY_TASK_ID -gt 12 ] && sleep 3000'",
   );
   await as('cem', `for n in $(seq 4922); do ${quiet} --begin=now+9hours -J fold-$n --wrap true; done`);
   await asRoot(a, "clusterctl member drain node-e --reason 'new fan on Tuesday'");
+  await asRoot(a, `clusterctl user access allow ${a.ip}/32`);
   await lab.powerOff('node-f');
   browser = await openBrowser(a);
   page = await browser.newPage({ viewport: { width: 1200, height: 800 } });
+  await page.goto(await as('ada', 'clusterctl user sign-in'));
+  await until('#me', 'ada');
 });
 
 step('the overview says what is free, as SLURM does, and plots a day and a week', async () => {
@@ -74,7 +93,10 @@ step('the overview says what is free, as SLURM does, and plots a day and a week'
   await open('');
   await until('#health', '5 of 6 machines online');
   const [, idle] = (await asRoot(a, 'sinfo -h -o %C')).split('/');
-  await until('#free', new RegExp(`Cores${idle} of \\d+ free.*GPUs1 of 2 free1 ×`));
+  await until('#free', new RegExp(`GPUs1 of 5 free1 × RTX A6000, 1 not availableCores${idle} of \\d+ free`));
+  await until('#own', /train.*running/);
+  await until('[data-id=node-b] .gpu.own', /RTX 3080.*ada train7h \d+m left65 % busy/);
+  await until('[data-id=node-e] .gpu', 'Not availablethe machine is drained');
   for (const period of ['Week', 'Day']) {
     await page.getByRole('link', { name: period }).click();
     for (const title of ['Cores in use', 'GPUs in use', 'Jobs waiting'])
@@ -86,6 +108,11 @@ step('all jobs can be filtered, the filter is in the URL, and an array is one ro
   await page.getByRole('link', { name: 'Jobs', exact: true }).click();
   await until('main', /5,0\d\d jobs of the last week/);
   await until(`[data-id="${array}"]`, /3 running, 1985 waiting, 12 failed/);
+  await page.getByRole('link', { name: 'GPUs' }).click();
+  await until('tbody', /^\d+segment.*?finetune.*?train/);
+  await page.getByRole('link', { name: 'Time left' }).click();
+  await until('tbody', /^\d+segment.*?train.*?finetune/);
+  await page.getByRole('link', { name: 'Jobs', exact: true }).click();
   await page.getByRole('searchbox').fill('fold-4000');
   await until('main', '1 job of the last week');
   await page.getByRole('searchbox').fill('');
@@ -96,6 +123,17 @@ step('all jobs can be filtered, the filter is in the URL, and an array is one ro
   await until('main', '1 job of the last week');
   await page.getByText('convert').click();
   await until('#why', 'exit code 127: a command was not found');
+});
+
+step('a running job has plots, and a command in its advice can be copied', async () => {
+  await open(`jobs/${training}`);
+  for (const caption of [/^Cores/, /^Memory.*MiB at most/, /^GPU.* 65 on average/])
+    await until('figure:has(canvas)', caption);
+  await until('.output', 'epoch');
+  await page.getByRole('button', { name: /^Copy scontrol/ }).click();
+  await open('jobs');
+  await page.getByRole('searchbox').press('Control+V');
+  assert.match(await page.getByRole('searchbox').inputValue(), /^scontrol update job=\d+ TimeLimit/);
 });
 
 step('machines with a problem come first, and the history has no routine', async () => {
@@ -109,17 +147,30 @@ step('machines with a problem come first, and the history has no routine', async
   );
 });
 
+async function realOverview(): Promise<Overview> {
+  const first = `new Promise(resolve => {
+  new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); };
+})`;
+  await page.unrouteAll();
+  await page.goto('http://127.0.0.1:7480/');
+  return await page.evaluate<Overview>(first);
+}
+
+/** Makes the page show these members. */
+async function show(overview: Overview, members: Overview['members']): Promise<void> {
+  const body = `data: ${JSON.stringify({ ...overview, members })}\n\n`;
+  await page.route('**/api/overview', route => route.fulfill({ contentType: 'text/event-stream', body }));
+  await open('');
+}
+
 async function multiplyMembers(): Promise<void> {
-  const real = await page.evaluate<Overview>(
-    "new Promise(resolve => { new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); }; })",
-  );
+  const real = await realOverview();
   const working = real.members.filter(({ state }) => state === 'alive');
   const copies = Array.from({ length: 24 }, (_, at) => ({
-    ...working[at % working.length],
+    ...(working[at % working.length] as Overview['members'][number]),
     name: `lab-${at + 1}`,
   }));
-  const body = `retry: 500\ndata: ${JSON.stringify({ ...real, members: [...real.members, ...copies] })}\n\n`;
-  await page.route('**/api/overview', route => route.fulfill({ contentType: 'text/event-stream', body }));
+  await show(real, [...real.members, ...copies]);
   for (const isWeek of [false, true]) {
     const ask = `fetch('/api/load', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"isWeek": ${isWeek}}' })`;
     const load = await page.evaluate<Load__Output>(`${ask}.then(response => response.json())`);
@@ -132,34 +183,47 @@ async function multiplyMembers(): Promise<void> {
   await page.reload();
 }
 
-step('with thirty members, each view works at each width, in light and dark', async () => {
-  await multiplyMembers();
+/** @param pictures the names for the documentation, by view, width and colour scheme */
+async function checkViews(size: number, pictures: Readonly<Record<string, string>>): Promise<void> {
   const { SCREENSHOTS: wanted = '' } = process.env;
   const views = {
     '': 'canvas',
     '?period=week': 'canvas',
     jobs: 'tbody',
     [`jobs/${failed}`]: '#why',
+    [`jobs/${training}`]: 'canvas',
     machines: 'tbody',
     'machines/node-c': '[aria-label=Connections] td',
     people: 'tbody',
     history: '#history li',
-  };
-  const pictures: Readonly<Record<string, string>> = {
-    '-period-week-1200-light': 'page-light',
-    'jobs-360-dark': 'page-dark',
-    'jobs-1200-light': 'page-jobs',
   };
   for (const [view, selector] of Object.entries(views)) {
     await open(view);
     await until(selector, '');
     await assertUsable(page, async (width, scheme) => {
       const name = `${view.replace(/\W/g, '-')}-${width}-${scheme}`;
-      if (wanted.startsWith('/')) await page.screenshot({ path: `${wanted}/view${name}.png` });
+      if (wanted.startsWith('/'))
+        await page.screenshot({ path: `${wanted}/${size}-${name}.png`, fullPage: true });
       if (wanted && pictures[name])
         await page.screenshot({
           path: join(import.meta.dirname, `../../../docs/images/${pictures[name]}.png`),
         });
     });
   }
+}
+
+step('with thirty members, each view works at each width, in light and dark', async () => {
+  await multiplyMembers();
+  await checkViews(30, { 'jobs-360-dark': 'page-dark', 'jobs-1200-light': 'page-jobs' });
+});
+
+step('and so it does with three', async () => {
+  await asRoot(
+    a,
+    'scancel --user=cem --state=pending; clusterctl member resume node-e; clusterctl member remove node-f --yes',
+  );
+  await waitForHealthy(a);
+  const real = await realOverview();
+  await show(real, real.members.slice(0, 3));
+  await checkViews(3, { '-1200-light': 'page-light' });
 });

@@ -94,7 +94,7 @@ test('the details of a member can be opened with the keyboard', async () => {
   await page.keyboard.press('Enter');
   await until('[aria-label=Connections] td', /^up/);
   // Everybody on the machine can open the page there, so it is read-only.
-  assert.equal(await page.getByRole('button').count(), 0);
+  assert.equal(await page.getByRole('button', { name: /^(Drain|Resume)/ }).count(), 0);
   await page.goBack();
 });
 

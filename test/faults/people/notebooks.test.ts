@@ -50,6 +50,7 @@ const signInLink = async (name: string) =>
 async function visit(name: string, link: string): Promise<Person> {
   const page = await (await browser.newContext()).newPage();
   await page.goto(link);
+  if (link.includes('#/sign-in')) await page.getByRole('button', { name: `Sign in as ${name}` }).click();
   return { name, page };
 }
 
@@ -97,7 +98,7 @@ step('a link works once, and only for its user', async () => {
   await until((await visit('ada', link)).page, 'main', 'this link has been used');
   // Bob's link does not put her into his account unasked.
   await ada.page.goto(await signInLink('bob'));
-  await until(ada.page, 'main', 'was signed in as ada');
+  await until(ada.page, 'main', 'Are you bob?');
   await ada.page.getByRole('link', { name: 'Back to the cluster' }).click();
   const session = await ada.page.evaluate('localStorage.session');
   await ada.page.getByRole('button', { name: 'Sign out' }).click();
@@ -158,7 +159,7 @@ step('"user remove" ends the session and the notebook, also if the name is added
   await asRoot(a, 'clusterctl user remove bob --yes');
   await until(scene.bob.page, '#waiting', 'not signed in');
   await untilOutput(a, 'squeue -h -o %u', /^ada\n$/);
-  await asRoot(a, 'clusterctl user add bob --ssh-key key.pub --yes');
+  await asRoot(a, 'clusterctl user add bob --ssh-key key.pub --uid 20001 --yes');
   assert.match(await askAs(scene.bob, 'me'), /^401 /);
   await people.ssh('ada', a, 'clusterctl workspace stop');
   await untilOutput(a, 'pgrep -a -u ada -f python; squeue -h', /^$/);

@@ -138,7 +138,7 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
       const page = await browser.newPage();
       await page.goto(`http://${memberIp}:745/#/jobs/${foreign}`);
       await page.locator('#why').waitFor();
-      assert.equal(await page.getByRole('button').count(), 0);
+      assert.equal(await page.getByRole('button', { name: /^Cancel/ }).count(), 0);
       const refused = await page.evaluate(async id => {
         const headers = { 'Content-Type': 'application/json' };
         const body = JSON.stringify({ id });

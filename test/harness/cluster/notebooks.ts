@@ -111,6 +111,23 @@ async function assertNoSecretIn(scene: Scene, text: string): Promise<void> {
 const jobOf = async ({ member }: Scene) =>
   (await asRoot(member, 'squeue -h -u ada -n notebook:notebook -o %i')).trim();
 
+/** A script for her JupyterLab. It asks her kernel to start its debugger, and then who it is. Resolves with the types of the replies. */
+function askForDebugger(link: string): string {
+  const api = link.replace(/lab\?.*/, 'api/kernels');
+  return `fetch('${api}').then(each => each.json()).then(([kernel]) => new Promise(resolve => {
+  const socket = new WebSocket('${api.replace('http', 'ws')}/' + kernel.id + '/channels');
+  const send = (msg_type, content) => socket.send(JSON.stringify({
+    channel: 'control', header: { msg_id: msg_type, msg_type, session: 's', version: '5.3' }, parent_header: {}, metadata: {}, content,
+  }));
+  const types = [];
+  socket.onmessage = ({ data }) => types.push(JSON.parse(data).msg_type) && types.includes('kernel_info_reply') && resolve(types.join());
+  socket.onopen = () => {
+    send('debug_request', { type: 'request', seq: 1, command: 'initialize', arguments: { adapterID: 'python' } });
+    send('kernel_info_request', {});
+  };
+}))`;
+}
+
 /** Bob looks everywhere in his login. */
 export async function searchTheMachine(scene: Scene): Promise<void> {
   const { member, link } = scene;
@@ -134,6 +151,12 @@ grep -rIsh 'token\\|secret_path' /tmp /var/spool /scratch /run/clusteros ~ada; t
   const logs =
     'journalctl --no-pager; cat /var/log/slurm/*; grep -ah . /var/lib/clusteros/*.json; clusterctl events';
   await assertNoSecretIn(scene, await asRoot(member, logs));
+  // The debugger would open a port on which anybody can run code as her.
+  assert.equal(await scene.lab.locator('.jp-DebuggerBugButton').count(), 0);
+  assert.match(
+    await scene.lab.evaluate<string>(askForDebugger(link)),
+    /^(?!.*debug_reply).*kernel_info_reply/,
+  );
   // The output of a kernel is open to whoever can connect to it. ipykernel's pipe for child processes only takes input.
   const ports = await asRoot(
     member,

@@ -18,7 +18,7 @@ test('a page keeps the last list of jobs if the next request for it fails', asyn
     },
   });
   const page = new PassThrough();
-  const ended = feed.send(page as unknown as ServerResponse, async () => requests < 3);
+  const ended = feed.send(page as unknown as ServerResponse, 'ada', async () => requests < 3);
   for (const message of ['first', 'second']) {
     await once(page, 'readable');
     assert.match(String(page.read()), /^data: .*from the first list/, message);
