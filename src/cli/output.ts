@@ -1,6 +1,7 @@
 // Prints replies in the format selected by --output. Scripts rely on the JSON and YAML output, so new fields can be added, but existing
 // fields must never change meaning. Table layouts may change at any time.
 import { plain, type Shell } from './shell.ts';
+import { wrapped } from './wrap.ts';
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
 export type Format = (typeof formats)[number];
@@ -80,7 +81,7 @@ export async function watchPrinter<Row>(
   { columns, json = row => row, name = row => columns[0]?.cell(row) ?? '' }: Noun<Row>,
 ): Promise<(rows: readonly Row[]) => void> {
   if (format === 'table' || format === 'wide') {
-    const text = tableText(columns, { isWide: format === 'wide', header });
+    const text = tableText(columns, { isWide: format === 'wide', header, width: shell.stdout.columns });
     return rows => shell.stdout.write(text(rows));
   }
   const { stringify } = format === 'yaml' ? await import('./yaml-text.ts') : JSON;
@@ -94,13 +95,23 @@ export async function watchPrinter<Row>(
   };
 }
 
+interface TableOptions {
+  readonly isWide?: boolean;
+  readonly header?: boolean;
+  /** Of the terminal. The last column continues on further lines to fit. */
+  readonly width?: number | undefined;
+}
+
+/** With less room than this, a column would be harder to read than a line that the terminal breaks. */
+const lastColumnWidthMin = 24;
+
 /**
  * Returns a function that formats rows as a table. The output of the first call includes the header. Later calls reuse the column widths,
  * so that watch output stays aligned with the header.
  */
 export function tableText<Row>(
   all: readonly Column<Row>[],
-  { isWide = false, header = true }: { readonly isWide?: boolean; readonly header?: boolean } = {},
+  { isWide = false, header = true, width }: TableOptions = {},
 ): (rows: readonly Row[]) => string {
   const columns = all.filter(({ wide }) => isWide || !wide);
   let widths = columns.map(({ widthMin = 0 }) => widthMin);
@@ -112,7 +123,16 @@ export function tableText<Row>(
     const lines = [...titles, ...cells];
     titles = [];
     widths = widths.map((width, at) => Math.max(width, ...lines.map(line => line[at]?.length ?? 0)));
-    const padded = lines.map(line => line.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  '));
-    return padded.map(line => `${line.trimEnd()}\n`).join('');
+    const lineText = (line: readonly string[]) => {
+      const start = line
+        .slice(0, -1)
+        .map((cell, at) => `${cell.padEnd(widths[at] ?? 0)}  `)
+        .join('');
+      const last = line.at(-1) ?? '';
+      const room = (width ?? 0) - start.length;
+      const parts = room < lastColumnWidthMin ? [last] : wrapped(last, room);
+      return `${start}${parts.join(`\n${' '.repeat(start.length)}`)}`.trimEnd();
+    };
+    return lines.map(line => `${lineText(line)}\n`).join('');
   };
 }

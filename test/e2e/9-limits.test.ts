@@ -80,6 +80,16 @@ step('a job beyond its memory ends, and "job show" says why', async () => {
   assert.equal(await login('eve', `srun --quiet --mem=300M ${fill(200)}`), 'exit 0');
 });
 
+step("the page's plots come from the job's control group", async () => {
+  const job = await submit('eve', '--mem=200M', 'dd if=/dev/zero of=/dev/null bs=100M');
+  const ask = `import json, urllib.request as u
+body = json.dumps({"id": "${job}"}).encode()
+answer = u.urlopen(u.Request("http://127.0.0.1:7480/api/job-progress", body, {"Content-Type": "application/json"}))
+print(any(0.1 < each["cores"] < 1.5 and 100 <= each["memoryMib"] < 200 for each in json.load(answer)["samples"]))`;
+  await untilOutput(host, `python3 -c '${ask}'`, /True/);
+  await root(`scancel ${job}`);
+});
+
 step('a job sees only its core and its GPU', async () => {
   const seen = await login('eve', `srun --gpus=1 sh -c '${takeAllCores}; ${openGpus}'`);
   assert.match(seen, /list:\s1\n/);

@@ -27,7 +27,7 @@ export function addStatus(program: Verb): void {
 async function printChecks(session: Session, health: Health): Promise<void> {
   const { shell, header } = session;
   const { status, healthy, verdict, members, checks, problems, losses } = health;
-  const table = tableText(columnsOf(health), { header })(checks);
+  const table = tableText(columnsOf(health), { header, width: shell.stdout.columns })(checks);
   await print(session, { ...status, healthy, verdict, checks, problems, losses }, table);
   if (!isTable(session)) return;
   const { name, address, version, uptimeMs } = status;

@@ -3,7 +3,7 @@ import type { JobRow__Output } from '../../api/gen/clusteros/v1/JobRow.ts';
 import type { ListJobsResponse__Output } from '../../api/gen/clusteros/v1/ListJobsResponse.ts';
 import { nameText, stateText, tasksText, timeLeftText } from '../../api/job-text.ts';
 import type { Overview } from '../../api/overview.ts';
-import { countText, spanText } from '../../model/text.ts';
+import { spanText } from '../../model/text.ts';
 import { linkTo, type Me, useAnswer } from '../data.ts';
 import { Ago, Choice, type Column, Problem, State, Table } from '../parts.tsx';
 
@@ -125,7 +125,10 @@ export function Jobs({
       )}
       {reply && (
         <p class="bar quiet">
-          <span>{countText(reply.total, 'job')} of the last week. An array counts as one.</span>
+          <span>
+            {reply.total.toLocaleString()} {reply.total === 1 ? 'job' : 'jobs'} of the last week. An array
+            counts as one.
+          </span>
           {offset > 0 && (
             <a href={link({ offset: String(Math.max(0, offset - pageRows) || '') })}>Previous</a>
           )}

@@ -245,6 +245,7 @@ step('the examples of first-jobs.md run with a stand-in for Docker Hub', async t
 step('all sessions of a workspace run in its image, and files can be copied into it', async () => {
   const { b } = world;
   assert.match(await ada('clusterctl workspace start --image python:9'), /has no image.*\n.*\nexit 1/);
+  assert.match(await ada('clusterctl workspace start --jupyter --image python:3.13'), /has no JupyterLab 4/);
   const output = await ada(
     'unset APPTAINER_NO_HTTPS; clusterctl workspace start --image python:3.13 --gpus 1',
   );

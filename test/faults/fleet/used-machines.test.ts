@@ -256,7 +256,8 @@ step('each machine leaves, and is as it was before', async () => {
   for (const host of [c, b]) await asRoot(host, 'clusterctl leave --yes');
   await waitForHealthy(a);
   assert.equal((await login('ada', a, 'cat thesis.tex')).text, 'thesis\n');
-  await asRoot(a, 'clusterctl leave --yes');
+  const said = await asRoot(a, 'clusterctl leave --yes 2>&1');
+  assert.doesNotMatch(said, /Reading database|Purging|Processing triggers/);
   assert.equal(await asRoot(a, 'cat /lustre/lab/home/ada/thesis.tex'), 'thesis\n');
   await asRoot(c, 'rm /etc/ssh/sshd_config.d/more.conf');
   for (const host of [c, b, a]) await assertAsBefore(host);

@@ -29,7 +29,7 @@ after(async () => {
 const as = async (user: string, script: string) =>
   (await asRoot(a, `runuser -u ${user} -- bash -e <<'END'\ncd /tmp\n${script}\nEND`)).trim();
 const until = (selector: string, hasText: string | RegExp) =>
-  page.locator(selector).filter({ hasText }).first().waitFor({ timeout: 180_000 });
+  page.locator(selector).filter({ hasText }).first().waitFor({ timeout: 120_000 });
 const open = (view: string) => page.goto(`http://${a.ip}:745/#/${view}`);
 let [array, failed, training] = ['', '', ''];
 
@@ -85,6 +85,7 @@ time_eligible = @at, time_start = @at := @at + crc32(id_job) % 2400, time_end = 
   browser = await openBrowser(a);
   page = await browser.newPage({ viewport: { width: 1200, height: 800 } });
   await page.goto(await as('ada', 'clusterctl user sign-in'));
+  await page.getByRole('button', { name: 'Sign in as ada' }).click();
   await until('#me', 'ada');
 });
 

@@ -5,6 +5,7 @@ import type { LinkState } from '../../../src/api/gen/clusteros/v1/LinkState.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { expandNodes } from '../../../src/api/overview.ts';
 import { conclusionOf } from '../../../src/cli/commands/member-show.ts';
+import { tableText } from '../../../src/cli/output.ts';
 import { ageText, durationMsFrom, spanText } from '../../../src/model/text.ts';
 
 test('a duration is a number and a unit', () => {
@@ -58,3 +59,14 @@ for (const [pairs, expected] of [
     const member = { name: 'ceres', state: 'alive' } as Member__Output;
     assert.equal(conclusionOf({ member, links, shares: [], accusers: [] }), expected);
   });
+
+test('on a terminal, the last column of a table continues below itself', () => {
+  const columns = [
+    { title: 'CHECK', cell: () => 'slurm' },
+    { title: 'DETAIL', cell: () => 'jobs can use more memory than they requested' },
+  ];
+  assert.equal(
+    tableText(columns, { width: 36 })([{}]),
+    'CHECK  DETAIL\nslurm  jobs can use more memory than\n       they requested\n',
+  );
+});
