@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { build, type Metafile, type Plugin } from 'esbuild';
 import { buildPage } from '../../src/agent/http/build-page.ts';
 import { documentNames } from '../../src/agent/http/page-files.ts';
 import { schemaModule } from './schema-module.ts';
@@ -19,6 +19,8 @@ export interface Bundle {
   readonly loader: string;
   /** The text of each module, by its name. Each dynamic import of the sources starts a module. */
   readonly modules: ReadonlyMap<string, string>;
+  /** The names of the modules that the usual commands of clusterctl load. */
+  readonly quickModules: readonly string[];
   /** The files of the web page, by name. */
   readonly pageFiles: ReadonlyMap<string, string>;
   /** Folders of all bundled npm packages, to collect their licences. */
@@ -70,9 +72,20 @@ export async function bundle(options: BundleOptions): Promise<Bundle> {
   return {
     loader: loader.outputFiles[0]?.text ?? '',
     modules: new Map(outputFiles.map(({ path, text }) => [basename(path), text])),
+    quickModules: quickModulesIn(metafile),
     pageFiles: await buildPage(documentNames),
     packages: [...packages].sort(),
   };
+}
+
+function quickModulesIn({ outputs }: Metafile): string[] {
+  const isQuickEntry = (source = '') => /^src\/(cli\/(main\.ts|commands\/)|api\/channel\.ts)/.test(source);
+  // A set also visits what is added during the loop.
+  const paths = new Set(Object.keys(outputs).filter(path => isQuickEntry(outputs[path]?.entryPoint)));
+  for (const path of paths)
+    for (const each of outputs[path]?.imports ?? [])
+      if (each.kind === 'import-statement') paths.add(each.path);
+  return [...paths].map(path => basename(path));
 }
 
 /** Returns a module with the exports of a built-in one. esbuild drops those that nobody imports. */

@@ -39,7 +39,11 @@ export function makeExecutable({ architecture, runtime, code, work }: Executable
   for (const [name, text] of [...code.modules, ...code.pageFiles]) writeFileSync(join(work, name), text);
   const modules = [...code.modules.keys()];
   const hasCache = architecture === ownArchitecture;
-  if (hasCache) node(join(import.meta.dirname, 'code-cache.ts'), ...modules);
+  if (hasCache) {
+    const writer = join(import.meta.dirname, 'code-cache.ts');
+    node(writer, '--eager', ...code.quickModules);
+    node(writer, ...modules.filter(name => !code.quickModules.includes(name)));
+  }
   const assets = [...modules, ...(hasCache ? modules.map(cacheOf) : []), ...code.pageFiles.keys()];
   const settings = {
     // Use relative paths, because they are stored in the executable.

@@ -71,6 +71,7 @@ interface Started {
 
 /** Runs the agent. Resolves with the exit code after SIGTERM or SIGINT; rejects when the agent cannot continue. */
 export async function start(config: Config): Promise<number> {
+  turnOffOptimisers();
   const { values } = config;
   const log = openLog(values.name);
   const systemd = systemdNotifierFrom(process.env, why => log.warn({ event: 'supervisor.silent' }, why));
@@ -197,11 +198,12 @@ async function startAgent(
   return { admin, transport, follower: new KeyFollower({ agent, keys, transport, setTimer }) };
 }
 
+/** The agent mostly waits, so V8's optimising compilers would cost 10 MB and save little. This invalidates the code cache of later imports. */
+const turnOffOptimisers = () => setFlagsFromString('--no-turbofan --no-maglev');
+
 function settleIn(): void {
   // Write the compile cache now, so that the next start can use it even if this process is killed.
   flushCompileCache();
-  // The agent mostly waits, so V8's optimising compilers would cost 10 MB and save little. Set any earlier, this would invalidate all code caches.
-  setFlagsFromString('--no-turbofan --no-maglev');
   setInterval(trimMemory, trimIntervalMs).unref();
 }
 

@@ -78,7 +78,9 @@ export function addWorkspace(program: Verb): void {
 const runnerOf =
   (session: Session): RunAsOwner =>
   (command, inputs) =>
-    runLocal(session, command, inputs);
+    runLocal(session, command, inputs).catch((error: CliError) => {
+      throw new CliError(error.code, error.message.replaceAll(`${command[0]}: error: `, ''), error.hint);
+    });
 
 const activeWorkspaces = async (session: Session) => (await workspacesOf(runnerOf(session))).filter(isActive);
 

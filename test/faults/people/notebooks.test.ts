@@ -171,9 +171,9 @@ step("one command prints a link to the folder's environment, with SLURM's spelli
   const output = await people.ssh(
     'ada',
     people.b,
-    `mkdir old; cd old; uv venv -q; uv pip install -q six==1.16.0; ${start}; squeue --me -h -o '%l %m %c %b'`,
+    `mkdir old; cd old; uv venv -q; uv pip install -q six==1.16.0; ${start}; squeue --me -h -O 'TimeLimit: ,tres-alloc:'`,
   );
-  assert.match(output, /^4:00:00 1500M 2 gres.gpu:1$/m);
+  assert.match(output, /^4:00:00 cpu=2,mem=1500M,.*gpu=1/m);
   const { page } = await visit('ada', linkIn(output));
   assert.equal(
     await runCell(page, '!python -c "import six; print(six.__version__)"; ls -A .venv/bin | grep -c jupyter'),
