@@ -10,6 +10,7 @@ import type { Overview } from '../../../src/api/overview.ts';
 import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { controllerOf, labTree } from '../../harness/cluster/cluster.ts';
+import { askAs } from '../../harness/cluster/notebooks.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { giveSize } from '../../harness/cluster/sizes.ts';
 import { startCluster } from '../../harness/cluster/start.ts';
@@ -173,8 +174,8 @@ async function multiplyMembers(): Promise<void> {
   }));
   await show(real, [...real.members, ...copies]);
   for (const isWeek of [false, true]) {
-    const ask = `fetch('/api/load', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"isWeek": ${isWeek}}' })`;
-    const load = await page.evaluate<Load__Output>(`${ask}.then(response => response.json())`);
+    const answer = await askAs({ name: 'ada', page }, 'load', { isWeek });
+    const load: Load__Output = JSON.parse(answer.replace(/^200 /, ''));
     const scaled = (values: readonly number[]) => values.map(each => each * 3);
     const json = { ...load, cores: scaled(load.cores), gpus: scaled(load.gpus) };
     await page.route('**/api/load', route =>
