@@ -6,7 +6,6 @@ import type { JobProgress__Output } from '../../api/gen/clusteros/v1/JobProgress
 import type { JobSample__Output } from '../../api/gen/clusteros/v1/JobSample.ts';
 import { mibText } from '../../api/job-text.ts';
 import { Chart } from '../chart.tsx';
-import { useAnswer } from '../data.ts';
 import { Command, Problem } from '../parts.tsx';
 
 function Plots({
@@ -65,14 +64,15 @@ function Tail({ text, path }: JobOutput__Output) {
   );
 }
 
-export function Progress({ job }: { readonly job: JobDetails__Output }) {
+interface Props {
+  readonly job: JobDetails__Output;
+  readonly reply: JobProgress__Output | undefined;
+  readonly problem: string | undefined;
+}
+
+export function Progress({ job, reply, problem }: Props) {
   const { id, state } = job;
   const isRunning = state === 'RUNNING';
-  const { reply, problem } = useAnswer<JobProgress__Output>(
-    'job-progress',
-    { id },
-    isRunning ? 2000 : 60_000,
-  );
   const { samples = [], outputs = job.outputs } = reply ?? {};
   return (
     <>

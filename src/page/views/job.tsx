@@ -1,5 +1,6 @@
 // One job, as in `clusterctl job show`.
 import type { JobDetails__Output } from '../../api/gen/clusteros/v1/JobDetails.ts';
+import type { JobProgress__Output } from '../../api/gen/clusteros/v1/JobProgress.ts';
 import {
   nameText,
   type ResourceRow,
@@ -10,7 +11,7 @@ import {
 } from '../../api/job-text.ts';
 import { linkTo, type Me, useAnswer } from '../data.ts';
 import { Action, Advice, Ago, type Column, Problem, Share, State, Table } from '../parts.tsx';
-import { toneOf } from '../texts.ts';
+import { sum, toneOf } from '../texts.ts';
 import { Progress } from './job-progress.tsx';
 
 const columns: readonly Column<ResourceRow>[] = [
@@ -59,6 +60,29 @@ function Facts({ user, partition, nodes, submittedAtMs, startedAtMs, endedAtMs }
   );
 }
 
+function Use({ job }: { readonly job: JobDetails__Output }) {
+  const everyMs = job.state === 'RUNNING' ? 2000 : 60_000;
+  const { reply, problem } = useAnswer<JobProgress__Output>('job-progress', { id: job.id }, everyMs);
+  const samples = reply?.samples ?? [];
+  // The table must not say "not measured" above a plot.
+  const hasOnlySamples = job.usedCores < 0 && samples.length > 1;
+  const usedCores = hasOnlySamples ? sum(samples, ({ cores }) => cores) / samples.length : job.usedCores;
+  return (
+    <>
+      <div class="pair">
+        <Facts {...job} />
+        <Table
+          label="Resources"
+          columns={columns}
+          rows={resourcesOf({ ...job, usedCores })}
+          idOf={({ what }) => what}
+        />
+      </div>
+      <Progress job={job} reply={reply} problem={problem} />
+    </>
+  );
+}
+
 export function Job({ id, me }: { readonly id: string; readonly me: Me }) {
   const { reply: job, problem } = useAnswer<JobDetails__Output>('job', { id }, 5000);
   if (!job) return problem ? <Problem text={problem} /> : <p class="quiet">Asking SLURM…</p>;
@@ -93,11 +117,7 @@ export function Job({ id, me }: { readonly id: string; readonly me: Me }) {
           </p>
         )}
       </section>
-      <div class="pair">
-        <Facts {...job} />
-        <Table label="Resources" columns={columns} rows={resourcesOf(job)} idOf={({ what }) => what} />
-      </div>
-      {job.startedAtMs + job.outputs.length > 0 && <Progress key={job.id} job={job} />}
+      <Use key={job.id} job={job} />
     </>
   );
 }

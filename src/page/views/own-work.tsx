@@ -165,7 +165,10 @@ export function OwnWork({ members, me }: { readonly members: readonly OverviewMe
   const occasion = [actions, ...(list?.jobs ?? []).filter(isNotebook).map(({ state }) => state)].join();
   const own = useAnswer<ListNotebooksResponse__Output>('notebooks', {}, notebooksEveryMs, occasion);
   const { notebooks = [], folders = [] } = own.reply ?? {};
-  const jobs = (list?.jobs ?? []).filter(job => !isNotebook(job));
+  const others = (list?.jobs ?? []).filter(job => !isNotebook(job));
+  // Of the jobs that have ended, only the last one is news.
+  const lastEnded = others.find(({ endedAtMs }) => endedAtMs > 0);
+  const jobs = others.filter(job => job.endedAtMs === 0 || job === lastEnded);
   return (
     <section id="own" aria-label="Your work">
       <div class="bar">

@@ -19,6 +19,7 @@ import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForBrowser());
 let [lab, a, browser, page] = [] as unknown as [Lab, Host, Browser, Page];
@@ -222,10 +223,12 @@ step('with thirty members, each view works at each width, in light and dark', as
 step('and so it does with three', async () => {
   await asRoot(
     a,
-    'scancel --user=cem --state=pending; clusterctl member resume node-e; clusterctl member remove node-f --yes',
+    'scancel --state=pending; clusterctl member resume node-e; clusterctl member remove node-f --yes',
   );
   await waitForHealthy(a);
-  const real = await realOverview();
+  const real = await waitFor(async () => realOverview().then(each => each.jobsWaiting === 0 && each), {
+    what: 'an empty queue',
+  });
   await show(real, real.members.slice(0, 3));
   await checkViews(3, { '-1200-light': 'page-light' });
 });
