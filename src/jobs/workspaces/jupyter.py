@@ -109,13 +109,13 @@ options = {
     "ServerApp.keyfile": "",
     "ServerApp.open_browser": False,
     "IdentityProvider.token": token,
+    "PasswordIdentityProvider.token": token,
     # Another server could otherwise plant a cookie of the same name.
     "IdentityProvider.cookie_name": f"jupyter-{settings['path']}",
     # Every user of the machine can listen to a kernel's output on its TCP ports.
     "KernelManager.transport": "ipc",
 }
 server = LabApp.initialize_server(argv=[f"--{name}={value}" for name, value in options.items()])
-server.identity_provider.token = token
 hide_base_url(server.web_app)
 forbid_debugger(server)
 server.io_loop.add_callback(announce, server)
