@@ -165,7 +165,7 @@ test('the page shows disks, GPUs, failed jobs and the use of each person', async
   await using browser = await openBrowser(people.b);
   const page = await browser.newPage();
   const views = {
-    machines: /GiB free.*Tesla T4.*°C\d+ok/,
+    machines: /GiB free.*Tesla T4.*°Cada \d+/,
     'jobs?state=failed': /convertbob\.bfailed/,
     people: /ada\d/,
   };
