@@ -6,6 +6,7 @@ import { json } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
 import { apiMethods } from '../../api/proto.ts';
+import { addressOf, portOf } from '../address.ts';
 import { personOf } from '../admin/concurrency-limit.ts';
 import { answerTo } from '../admin/requests.ts';
 import { wireEvent } from '../handlers/events.ts';
@@ -119,18 +120,41 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
   };
   const open = Object.entries(openAnswers(admin)).map(([path, answer]) => {
     const unlessDenied: Route = async request => {
-      await callerOf(request).catch((error: Refusal) => {
+      const caller = await callerOf(request).catch((error: Refusal) => {
         if (error.code !== status.UNAUTHENTICATED) throw error;
       });
+      if (path === '/' && caller && couldBeRebound(caller, request)) return redirectToAddress(admin, request);
       return await answer(request);
     };
     return [path, checked(unlessDenied)];
   });
-  const closed = Object.entries(answers).map(([path, answer]) => [
-    path,
-    checked(async (request, response) => answer(await callerOf(request), request, response)),
-  ]);
+  const closed = Object.entries(answers).map(([path, answer]) => {
+    const asCaller: Route = async (request, response) => {
+      const caller = await callerOf(request);
+      return await answer(
+        couldBeRebound(caller, request) ? { ...caller, account: '' } : caller,
+        request,
+        response,
+      );
+    };
+    return [path, checked(asCaller)];
+  });
   return { ...Object.fromEntries([...open, ...closed]), '/healthz': async () => linePage(200, 'ok') };
+}
+
+const nameIn = (host = '') => host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+
+/**
+ * Tailscale vouches for every page in the person's browser. A hostile WiFi can point any name first at its own page, and then at this member.
+ * Her account, with which that page could run programs, therefore counts only at an IP address.
+ */
+function couldBeRebound({ grantee, account }: Caller, { headers }: IncomingMessage): boolean {
+  return grantee !== '' && account !== '' && isIP(nameIn(headers.host)) === 0;
+}
+
+function redirectToAddress({ agent }: AdminContext, { headers }: IncomingMessage): Page {
+  const address = addressOf(agent.view().self.ip, portOf(headers.host ?? ''));
+  return { ...linePage(302, `open http://${address}/`), headers: { Location: `http://${address}/` } };
 }
 
 /** Checks the host name, and turns a refusal into an HTTP status. */
@@ -158,7 +182,7 @@ const httpStatuses: Readonly<Record<number, number>> = {
 
 /** Accepts only IP addresses, unqualified names and ts.net names, because an attacker could point any other domain at this machine. */
 function isOwnName(host: string): boolean {
-  const name = host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+  const name = nameIn(host);
   return isIP(name) !== 0 || /^[\w-]+$/.test(name) || /\.ts\.net$/.test(name);
 }
 

@@ -1,6 +1,6 @@
 // How a person gets in: `clusterctl user sign-in`, and the lines that `user add` prints for her.
 import { remotePort } from '../../api/limits.ts';
-import { spanText } from '../../model/text.ts';
+import { allListed, spanText } from '../../model/text.ts';
 import { credentialFor } from '../credential.ts';
 import { ipIn } from '../member-text.ts';
 import { detailFormats, print } from '../output.ts';
@@ -15,10 +15,11 @@ export function addSignIn(user: Verb): void {
       const reply = await session.client.createSignIn({
         credential: await credentialFor(session, 'sign-in'),
       });
+      const networks = allListed((await configOf(session)).config.pageNetworks, 'or');
       const how =
         reply.lifeMs === 0
           ? 'Tailscale tells the page who you are.'
-          : `It works once, for ${spanText(reply.lifeMs)}, and signs that browser in as you.`;
+          : `It works once, for ${spanText(reply.lifeMs)}, and only from ${networks}.`;
       note(session.shell, `Open this link on your own computer. ${how}`);
       await print(session, reply, `${reply.link}\n`);
     });

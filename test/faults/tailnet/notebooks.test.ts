@@ -74,6 +74,21 @@ step('she follows her job live, and the page gives bob neither its output nor he
   misuseThePage(scene),
 );
 
+step(
+  'a name, which a hostile network could point anywhere, leads to the address and has no account',
+  async () => {
+    const { host: laptop } = tailnet.hosts[1] as TailnetHost;
+    const { origin } = new URL(scene.ada.page.url());
+    const ask = (path: string, more = '') =>
+      asRoot(laptop, `curl -si -H 'Host: evil:745' ${more} ${origin}${path}`);
+    assert.match(await ask('/'), new RegExp(`^HTTP/1.1 302 .*Location: ${origin}/\r`, 's'));
+    assert.match(
+      await ask('/api/notebooks', "-H 'Content-Type: application/json' -d '{}'"),
+      /^HTTP\/1.1 403 /,
+    );
+  },
+);
+
 step('an entry that names root starts nothing, and "user remove" ends the access', async () => {
   const { member, ada, bob } = scene;
   await asRoot(member, 'clusterctl user access grant ada viewer --account root');

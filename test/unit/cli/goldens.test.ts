@@ -140,7 +140,7 @@ const config = {
 const getConfig = {
   version: 41,
   document: 'users:\n  - name: ada\n',
-  json: JSON.stringify({ users: config.users, access: config.access, pageNetworks: [] }),
+  json: JSON.stringify({ users: config.users, access: config.access, pageNetworks: ['10.1.0.0/16'] }),
 };
 const harmless = { version: 41, changes: ['partition fast is added'] };
 const disruptive = {
@@ -379,7 +379,10 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['user access disallow 192.168.1.0/24', { getConfig }],
     [
       'user sign-in',
-      { createSignIn: { link: 'http://100.64.0.1:745/#/sign-in?user=ada&code=x', lifeMs: 600_000 } },
+      {
+        getConfig,
+        createSignIn: { link: 'http://100.64.0.1:745/#/sign-in?user=ada&code=x', lifeMs: 600_000 },
+      },
     ],
     [
       'user add --group lab ada --tailscale-login ada@example.com',
