@@ -95,7 +95,7 @@ step('arguments, exit codes, a terminal and the options of pyxis work on both', 
     assert.equal(await ada(`${srun} --container-entrypoint x`), 'entered x\n');
     assert.match(await ada(`PATH=/mine:$PATH ${srun} --container-env=PATH /bin/env`), /^PATH=\/mine:/m);
     assert.equal(
-      await ada(`sbatch -Q -W -w ${node} -o out --export=NONE ${image()} --wrap version; cat out`),
+      await ada(`sbatch -Q -W -w ${node} -o out --export=NONE ${image()} --wrap version; cat out; rm out`),
       'one\n',
     );
   }
@@ -234,7 +234,9 @@ step('the examples of first-jobs.md run with a stand-in for Docker Hub', async t
   const examples = firstJobs.filter(({ heading }) => heading === containerHeading);
   assert.notEqual(examples.length, 0);
   for (const { script } of examples) {
-    const typed = script.startsWith('#!') ? `sbatch -Q -W -o out <<'END'\n${script}END\ncat out` : script;
+    const typed = script.startsWith('#!')
+      ? `sbatch -Q -W -o out <<'END'\n${script}END\ncat out; rm out`
+      : script;
     const output = await ada(`unset APPTAINER_NO_HTTPS; ${typed}`);
     t.diagnostic(output);
     assert.match(output, /^trained\n$/m);
