@@ -179,7 +179,7 @@ step('only a job with a GPU gets the library of the driver', async () => {
 });
 
 step('a tag that moves changes the next job, but no task or step of an earlier one', async () => {
-  const array = await ada(`sbatch --parsable --hold --array=1-2 -o task-%a ${image()} --wrap version`);
+  const array = await ada(`sbatch --parsable -t 10 --hold --array=1-2 -o task-%a ${image()} --wrap version`);
   const steps = `srun ${image()} version; touch between; while ! ls | grep -q moved; do sleep 1; done; srun ${image()} version`;
   await ada(`sbatch -Q -w node-b -o steps --wrap '${steps}'`);
   await untilOutput(world.b, 'ls ~ada', /between/);
