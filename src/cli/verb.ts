@@ -4,7 +4,7 @@ import { type AdminClient, AdminError, isViewerAt, openAdminClient } from '../ap
 import { durationMsFrom, spanText } from '../model/text.ts';
 import { swallowedArguments } from './arguments.ts';
 import { endpointOf, readClusters } from './clusters.ts';
-import { agentFailure, exitCode, usageError } from './exit.ts';
+import { exitCode, usageError } from './exit.ts';
 import { commonOptionsTitle } from './help.ts';
 import { endpointDefault, timeoutMsDefault } from './limits.ts';
 import type { Format, Output } from './output.ts';
@@ -186,7 +186,9 @@ export class Verb extends Command {
           : work);
         this.#run.exitCode = result ?? exitCode.done;
       } catch (error) {
-        throw error instanceof AdminError ? agentFailure(error, endpoint, timeoutMs) : error;
+        if (!(error instanceof AdminError)) throw error;
+        const { agentFailure } = await import('./agent-failure.ts');
+        throw agentFailure(error, endpoint, timeoutMs);
       } finally {
         client.close();
       }

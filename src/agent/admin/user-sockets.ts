@@ -30,7 +30,7 @@ function viewerServer(admin: AdminContext, uid: number | undefined) {
       const waitMs = Math.max(0, nextMs - performance.now());
       if (waitMs > viewerWaitMsMax) throw unavailable('busy', 'too many requests: try again, or use sudo');
       nextMs = performance.now() + waitMs + viewerCallIntervalMs;
-      await pause(waitMs);
+      if (waitMs > 0) await pause(waitMs);
     },
   });
   guarded.server.addService(
