@@ -49,6 +49,8 @@ export class OverviewFeed {
       await pause(overviewIntervalMs);
     }
     this.#readers.splice(this.#readers.indexOf(reader), 1);
+    // The next page must not begin with the jobs of hours ago.
+    if (this.#readers.length === 0) this.#workload = undefined;
   }
 
   async #collect(): Promise<Overview> {

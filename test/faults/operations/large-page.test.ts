@@ -19,7 +19,6 @@ import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
-import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForBrowser());
 let [lab, a, browser, page] = [] as unknown as [Lab, Host, Browser, Page];
@@ -150,9 +149,13 @@ step('machines with a problem come first, and the history has no routine', async
   );
 });
 
-async function realOverview(): Promise<Overview> {
+/** @param condition in JavaScript */
+async function realOverview(condition = 'true'): Promise<Overview> {
   const first = `new Promise(resolve => {
-  new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); };
+  new EventSource('/api/overview').onmessage = ({ data, target }) => {
+    const overview = JSON.parse(data);
+    if (${condition}) { target.close(); resolve(overview); }
+  };
 })`;
   await page.unrouteAll();
   await page.goto('http://127.0.0.1:7480/');
@@ -226,9 +229,7 @@ step('and so it does with three', async () => {
     'scancel --state=pending; clusterctl member resume node-e; clusterctl member remove node-f --yes',
   );
   await waitForHealthy(a);
-  const real = await waitFor(async () => realOverview().then(each => each.jobsWaiting === 0 && each), {
-    what: 'an empty queue',
-  });
+  const real = await realOverview('overview.jobsWaiting === 0');
   await show(real, real.members.slice(0, 3));
   await checkViews(3, { '-1200-light': 'page-light' });
 });
