@@ -30,7 +30,16 @@ after(async () => {
 const as = async (user: string, script: string) =>
   (await asRoot(a, `runuser -u ${user} -- bash -e <<'END'\ncd /tmp\n${script}\nEND`)).trim();
 const until = (selector: string, hasText: string | RegExp) =>
-  page.locator(selector).filter({ hasText }).first().waitFor({ timeout: 120_000 });
+  page
+    .locator(selector)
+    .filter({ hasText })
+    .first()
+    .waitFor({ timeout: 120_000 })
+    .catch(async error => {
+      throw new Error(`the page says: ${(await page.locator('main').innerText()).slice(0, 1500)}`, {
+        cause: error,
+      });
+    });
 const open = (view: string) => page.goto(`http://${a.ip}:745/#/${view}`);
 let [array, failed, training] = ['', '', ''];
 

@@ -85,10 +85,10 @@ export class JobSamples implements RoleGroup {
     const busyOf = counters.size > 0 ? await busyPercents(host, view) : () => -1;
     for (const [job, { cpuMs, memoryMib }] of counters) {
       const earlier = this.#before.counters.get(job);
-      // A job that runs again starts a new history.
-      const series = (earlier && this.#series.get(job)) ?? { stepMs: 0, points: [] };
-      this.#series.delete(job);
+      // The first reading is only the base for the next. One that is missing must not cost the history.
       if (!earlier) continue;
+      const series = this.#series.get(job) ?? { stepMs: 0, points: [] };
+      this.#series.delete(job);
       const cores = Math.max(0, cpuMs - earlier.cpuMs) / spanMs;
       this.#series.set(
         job,
