@@ -11,7 +11,8 @@ import { readIfThere, writeDurably } from '../storage/durable-file.ts';
 
 /** A link stays in a terminal's history, so it must soon be worthless. */
 export const codeLifeMs = 10 * 60_000;
-const sessionLifeMs = 30 * 86_400_000;
+const dayMs = 86_400_000;
+const sessionLifeMs = 30 * dayMs;
 /** Of codes, and of sessions. A further one replaces the user's oldest. */
 const perUserMax = 10;
 
@@ -62,11 +63,11 @@ export class SignIns {
     });
   }
 
-  /** A damaged file only signs everybody out. */
+  /** A damaged or unreadable file only signs everybody out. */
   static async open(agent: Cluster, dataDir: string): Promise<SignIns> {
     const file = join(dataDir, 'sessions.json');
-    const text = (await readIfThere(file)) ?? '[]';
-    const sessions = await Promise.try(() => z.array(secretShape).parse(JSON.parse(text))).catch(() => []);
+    const read = async () => z.array(secretShape).parse(JSON.parse((await readIfThere(file)) ?? '[]'));
+    const sessions = await read().catch(() => []);
     return new SignIns(agent, file, sessions);
   }
 
@@ -94,7 +95,10 @@ export class SignIns {
 
   /** The user whose browser has this secret; undefined if the session has ended. */
   userOf(session: string): User | undefined {
-    return this.#userIn(this.#sessions, session, this.#agent.wallMs);
+    const { wallMs } = this.#agent;
+    // A session from a time when the clock was years ahead would otherwise last for years.
+    const plausible = this.#sessions.filter(({ untilMs }) => untilMs - wallMs <= sessionLifeMs + dayMs);
+    return this.#userIn(plausible, session, wallMs);
   }
 
   #userIn(secrets: readonly Secret[], text: string, nowMs: number): User | undefined {

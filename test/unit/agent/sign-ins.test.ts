@@ -1,6 +1,6 @@
 // When a link and a session of the page work, and what ends them.
 import assert from 'node:assert/strict';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { codeLifeMs, SignIns } from '../../../src/agent/identity/sign-ins.ts';
 import { settingsIn, type User } from '../../../src/model/users.ts';
@@ -87,4 +87,15 @@ test('an expired account is signed out, and a user has at most ten sessions', as
     await signIns.signIn('ada', newCode());
   }
   assert.equal(signIns.userOf(session), undefined);
+});
+
+test('a session ends if the clock was far ahead, and an unreadable file does not stop the agent', async t => {
+  const { agent, signIns, session } = await signedIn(t);
+  agent.wallMs -= 60_000;
+  assert.equal(signIns.userOf(session)?.name, 'ada');
+  agent.wallMs -= 365 * 86_400_000;
+  assert.equal(signIns.userOf(session), undefined);
+  const other = await temporaryFolder(t);
+  mkdirSync(`${other}/sessions.json`);
+  assert.equal((await SignIns.open(agent, other)).userOf(session), undefined);
 });
