@@ -9,8 +9,10 @@ type Message = Record<string, unknown>;
 
 const packageName = 'clusteros.v1';
 const inside = (namespace: INamespace | undefined) => namespace?.nested ?? {};
+const clusteros = inside(schema).clusteros as INamespace;
+const version1 = inside(clusteros).v1 as INamespace;
 /** The services, messages and enums, by name. */
-export const declared = inside(inside(inside(schema).clusteros as INamespace).v1 as INamespace);
+export const declared = inside(version1);
 
 const wire = { varint: 0, fixed64: 1, delimited: 2 };
 /** The wire type and the default of each scalar type that the API uses. Reader and Writer have a method of each name. */

@@ -28,7 +28,8 @@ Examples for an administrator:
 async function addCommands(program: Verb, argv: readonly string[]): Promise<void> {
   const isCompletion = argv[0] === 'complete-words';
   // A completion needs the command that is being typed, as in "complete-words -- member sh".
-  const wanted = isCompletion ? ['complete-words', argv.slice(0, -1)[2]] : [argv[0]];
+  const finishedWords = argv.slice(2, -1);
+  const wanted = isCompletion ? ['complete-words', finishedWords[0]] : [argv[0]];
   const names = Object.values(commandGroups).flatMap(group =>
     Object.keys(group).flatMap(key => key.split(' ')),
   );

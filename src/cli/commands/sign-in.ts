@@ -25,8 +25,11 @@ export function addSignIn(user: Verb): void {
     });
 }
 
-/** Prints what to send to a new user. None of it is a secret. */
-export async function welcome(session: Session, name: string): Promise<void> {
+/**
+ * Prints what to send to a new user. None of it is a secret.
+ * @param isInEffect whether all members were seen to use the change
+ */
+export async function welcome(session: Session, name: string, isInEffect: boolean): Promise<void> {
   const { client, shell, format } = session;
   const { users, access, pageNetworks } = (await configOf(session)).config;
   const canLogIn = users.some(each => each.name === name && each.sshKeys.length > 0);
@@ -36,6 +39,9 @@ export async function welcome(session: Session, name: string): Promise<void> {
   if (format !== 'table' || !(canLogIn || login)) return;
   const { clusterName, address } = await client.getStatus();
   const page = `http://${address.replace(/\d+$/, String(remotePort))}`;
+  const heading = isInEffect
+    ? `Send ${name} these lines:`
+    : `Once the settings are in effect, send ${name} these lines:`;
   const lines = [
     `You have the account ${name} on the cluster ${clusterName}.`,
     login && `Web page:  ${page}   (with Tailscale, as ${login})`,
@@ -44,7 +50,5 @@ export async function welcome(session: Session, name: string): Promise<void> {
     canLogIn && 'Notebook:  clusterctl workspace start --jupyter   (in your login)',
     login ? `Guide:     ${page}/docs/first-jobs` : 'Guide:     /usr/share/doc/clusteros/first-jobs.md',
   ];
-  shell.stdout.write(
-    `\nSend ${name} these lines:\n\n${lines.flatMap(each => (each ? `  ${each}\n` : [])).join('')}`,
-  );
+  shell.stdout.write(`\n${heading}\n\n${lines.flatMap(each => (each ? `  ${each}\n` : [])).join('')}`);
 }

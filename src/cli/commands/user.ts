@@ -191,7 +191,7 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
   );
   if (dryRun) return code;
   await offerCopies(session, name);
-  await welcome(session, name);
+  await welcome(session, name, code === exitCode.done);
   return code;
 }
 

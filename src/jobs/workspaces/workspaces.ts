@@ -78,7 +78,8 @@ export async function submitWorkspace(
   env: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const { kind, name, gpus, minutes, folder, cores, partition, node } = wish;
-  const hasGpus = !/^(.*:)?0?$/.test(gpus);
+  const gpuCount = Number(gpus.split(':').at(-1));
+  const hasGpus = gpuCount > 0;
   const memoryMib = wish.memoryMib ?? (hasGpus ? undefined : usualMemoryMib);
   const options = [
     `--job-name=${prefixes[kind]}${name}`,
