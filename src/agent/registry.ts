@@ -12,6 +12,12 @@ export const definitions: readonly Definition[] = [
     name: 'users',
     create: async context => (await import('../controllers/users/users.ts')).usersController(context),
   },
+  // Before the homes, so that a removed member has unmounted everything when they delete the fixed address.
+  {
+    name: 'data',
+    needsNetwork: true,
+    create: async context => (await import('../controllers/data/data.ts')).dataController(context),
+  },
   {
     name: 'home',
     needsNetwork: true,

@@ -70,6 +70,7 @@ export interface Overview {
   readonly jobsWaiting: number;
   readonly pods: Workload__Output['pods'];
   readonly podServices: Workload__Output['podServices'];
+  readonly dataFolders: Workload__Output['dataFolders'];
   readonly operations: readonly { readonly id: number; readonly text: string; readonly outcome: string }[];
   /** Messages that explain why some data is missing, if any. */
   readonly problems: readonly string[];
@@ -77,7 +78,7 @@ export interface Overview {
 
 export function overviewOf(
   health: Health,
-  { jobs, jobCounts, nodes, pods, podServices, problems }: Workload__Output,
+  { jobs, jobCounts, nodes, pods, podServices, dataFolders, problems }: Workload__Output,
   atMs: number,
 ): Overview {
   const { status, members, operations, verdict } = health;
@@ -99,6 +100,7 @@ export function overviewOf(
     jobsWaiting: sum(({ state }) => state === 'PENDING'),
     pods,
     podServices,
+    dataFolders,
     problems,
     members: members.map(member => {
       const { name, state, role, address, version, drain, seenMs } = member;

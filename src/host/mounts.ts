@@ -12,10 +12,11 @@ export interface Mount {
   readonly options: readonly string[];
 }
 
+const unescaped = (field: string) =>
+  field.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
+
 /** Parses the mount table, or lines of fstab(5) without comments and indentation. */
 export function mountsFrom(text: string): readonly Mount[] {
-  const unescaped = (field: string) =>
-    field.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
   return text.split('\n').flatMap(line => {
     // A user's mount point can contain other white space, which is not escaped.
     const [source = '', folder, type = '', options = ''] = line.split(/[ \t]+/);
@@ -33,12 +34,45 @@ export async function mountAt(host: Host, folder: string): Promise<Mount | undef
   return (await readMounts(host)).findLast(each => each.folder === folder);
 }
 
-/** The device number of the first file system at the mount point `folder`, as MAJOR:MINOR (proc_pid_mountinfo(5)). */
-export async function deviceNumberAt(host: Host, folder: string): Promise<string | undefined> {
+/** A mount shows the folder `root` of the file system `device`, which is MAJOR:MINOR. */
+export interface MountedTree {
+  readonly folder: string;
+  readonly device: string;
+  readonly root: string;
+  readonly type: string;
+}
+
+/** Reads proc_pid_mountinfo(5). A mount that covers another comes after it. */
+export async function readMountedTrees(host: Host): Promise<readonly MountedTree[]> {
   const lines = (await textOrEmpty(host, '/proc/self/mountinfo')).split('\n');
-  const rows = lines.map(line => line.split(' '));
-  const [, , device] = rows.find(([, , , , mountPoint]) => mountPoint === folder) ?? [];
-  return device;
+  return lines.flatMap(line => {
+    const [, , device = '', root = '', folder, ...rest] = line.split(' ');
+    if (!folder) return [];
+    const type = rest[rest.indexOf('-') + 1] ?? '';
+    return { folder: unescaped(folder), device, root: unescaped(root), type };
+  });
+}
+
+/** The device number of the first file system at the mount point `folder`. An automount point does not count. */
+export async function deviceNumberAt(host: Host, folder: string): Promise<string | undefined> {
+  const trees = await readMountedTrees(host);
+  return trees.find(each => each.folder === folder && each.type !== 'autofs')?.device;
+}
+
+/** The folders at which this machine is meant to have a file system, by fstab(5) or by a unit. */
+export async function plannedMountPoints(host: Host): Promise<readonly string[]> {
+  const unitFolder = '/etc/systemd/system';
+  const units = (await host.listFolder(unitFolder)).filter(name => name.endsWith('.mount'));
+  // A masked unit is a link to /dev/null.
+  const texts = await Promise.all(
+    units.map(name => textOrEmpty(host, `${unitFolder}/${name}`).catch(() => '')),
+  );
+  const lines = (await textOrEmpty(host, '/etc/fstab')).split('\n').map(line => line.trim());
+  const entries = mountsFrom(lines.filter(line => !line.startsWith('#')).join('\n'));
+  return [
+    ...entries.map(({ folder }) => folder.replace(/(?<=.)\/+$/, '')),
+    ...texts.flatMap(text => /^Where=(.*)$/m.exec(text)?.[1] ?? []),
+  ];
 }
 
 /**
@@ -61,7 +95,10 @@ export const isWithin = (path: string, folder: string) =>
   folder === '/' || `${path}/`.startsWith(`${folder}/`);
 
 /** The mount that has `path`, which must contain no link. */
-export const mountOf = (mounts: readonly Mount[], path: string): Mount | undefined =>
+export const mountOf = <Each extends { readonly folder: string }>(
+  mounts: readonly Each[],
+  path: string,
+): Each | undefined =>
   mounts
     .filter(({ folder }) => isWithin(path, folder))
     .toSorted((a, b) => a.folder.length - b.folder.length)

@@ -1,6 +1,7 @@
 // Finds out who owns home folders. Only a child process accesses them, because a dead file server would block an agent thread forever.
 
-import { newProblem } from '../model/problems/catalogue.ts';
+import { dirname } from 'node:path';
+import { newProblem, type Problem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Host, Outcome } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
@@ -13,6 +14,7 @@ export interface Entry {
   readonly mode: number;
   readonly gid: number;
   readonly isLink: boolean;
+  readonly isFolder: boolean;
   /** Equal for the entries of one file system. */
   readonly device: string;
   /** The inode and the time of creation, which tell the entry from a later one with the same name. */
@@ -37,6 +39,7 @@ export async function entriesAt(host: Host, paths: readonly string[]): Promise<R
         gid: uid,
         mode: 0o700,
         isLink: false,
+        isFolder: true,
         device: '',
         identity: '',
         isCovered: true,
@@ -67,12 +70,30 @@ async function statOf(host: Host, paths: readonly string[]): Promise<ReadonlyMap
         // See inode(7), "The file type and mode".
         const bits = Number.parseInt(hex, 16);
         const isLink = (bits & 0o170_000) === 0o120_000;
+        const isFolder = (bits & 0o170_000) === 0o040_000;
         return [
           path.join(' '),
-          { uid: Number(uid), gid: Number(gid), mode: bits & 0o7777, isLink, device, identity },
+          { uid: Number(uid), gid: Number(gid), mode: bits & 0o7777, isLink, isFolder, device, identity },
         ];
       }),
   );
+}
+
+/** The folders from / down to `path`. */
+export const wayTo = (path: string): readonly string[] =>
+  path === '/' ? [path] : [...wayTo(dirname(path)), path];
+
+/** Says why users could put something else into the folder `path`, or in its place; undefined if only root can. @throws like {@link entriesAt} */
+export async function rootFolderProblem(host: Host, path: string): Promise<Problem | undefined> {
+  const folders = wayTo(path);
+  const entries = await entriesAt(host, folders);
+  for (const folder of folders) {
+    const entry = entries.get(folder);
+    if (!entry) return newProblem('path-missing', { path: folder });
+    if (entry.isLink) return newProblem('path-is-link', { path: folder });
+    if (entry.uid !== 0 || (entry.mode & 0o022) !== 0) return newProblem('path-open', { path: folder });
+  }
+  return undefined;
 }
 
 /** Whether `entry` may be the home of the account `uid`. Root may link a home to another place. */

@@ -13,7 +13,7 @@ export interface Space {
 
 /**
  * Measures a folder on which the lab may have mounted a file server, in a child process. Resolves with undefined if it does not exist.
- * @throws Error if it does not respond
+ * @throws Error if it does not respond. Its `cause` is what stat(1) has said
  */
 export async function spaceAt(
   host: Host,
@@ -24,7 +24,7 @@ export async function spaceAt(
   const options = { timeoutMs, env: { LC_ALL: 'C' } };
   const { exitCode, stdout, stderr } = await host.run('stat', args, options);
   if (/No such file or directory$/m.test(stderr)) return undefined;
-  if (exitCode !== 0) throw new Error(problemText('mount-silent', { folder }));
+  if (exitCode !== 0) throw new Error(problemText('mount-silent', { folder }), { cause: stderr });
   const [blockBytes = 0, blocks = 0, available = 0, inodes = 0, freeInodes = 0] = stdout
     .split(' ')
     .map(Number);

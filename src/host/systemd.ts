@@ -5,7 +5,7 @@ import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError, unexpected } from '../model/service-error.ts';
 import { keepFiles, logEnd, textOf, textOrEmpty } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
-import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
+import { commandTimeoutMs, mountTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
 import { runChecked, succeeds } from './run-checked.ts';
 import { untraceable } from './untraceable.ts';
 
@@ -23,6 +23,12 @@ export async function isActive(host: Host, unit: string): Promise<boolean> {
 /** Whether a unit is running. Unlike {@link isActive}, this includes a oneshot service. */
 export async function isBusy(host: Host, unit: string): Promise<boolean> {
   return /^(de)?activ/.test(await systemctl(host, 'show', '--value', '--property=ActiveState', unit));
+}
+
+/** Those of the units that run. Starts no program, because systemd has a link for each. */
+export async function runningAmong(host: Host, names: readonly string[]): Promise<readonly string[]> {
+  const links = await host.listFolder('/run/systemd/units');
+  return names.filter(name => links.includes(`invocation:${name}`));
 }
 
 /** Resolves with the output. @throws ServiceError `unit-failed` */
@@ -173,7 +179,7 @@ export async function runUnconfined(
   if (output !== undefined) throw unexpected(`"${command.join(' ')}" failed: ${output}`, { hasWaited: true });
 }
 
-/** Writes to a file in /sys, which the agent's sandbox makes read-only. @throws ServiceError */
+/** Writes to a file in /sys or /proc/sys, which the agent's sandbox makes read-only. @throws ServiceError */
 export async function setKernelParameter(host: Host, file: string, value: string): Promise<void> {
   const input = ['StandardInput=data', `StandardInputData=${btoa(value)}`];
   const output = await failureUnconfined(
@@ -184,6 +190,15 @@ export async function setKernelParameter(host: Host, file: string, value: string
     input,
   );
   if (output !== undefined) throw unexpected(`cannot set ${file}: ${output}`, { hasWaited: true });
+}
+
+/**
+ * Takes a mount away although it is in use. umount(8) may then still wait for a server, so the caller checks the result.
+ * @param isForced fails the programs that wait for an NFS server
+ */
+export async function detachMount(host: Host, folder: string, isForced: boolean): Promise<void> {
+  const options = ['--lazy', '--internal-only', '--no-canonicalize', ...(isForced ? ['--force'] : [])];
+  await failureUnconfined(host, ['umount', ...options, folder], mountTimeoutMs / 1000);
 }
 
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */

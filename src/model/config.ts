@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { accessShape } from './access.ts';
 import { backupSettingsShape } from './backup.ts';
+import { dataFoldersIn, dataShape, storedDataShape } from './data.ts';
 import { firewallShape } from './firewall.ts';
 import { homeShape, storedHomeShape } from './home.ts';
 import { k3sFields, k3sShape } from './k3s.ts';
@@ -24,6 +25,7 @@ const sectionShapes = {
   k3s: k3sFields,
   shares: sharesShape,
   home: storedHomeShape,
+  data: storedDataShape,
   backup: backupSettingsShape,
   access: accessShape,
   upgrade: upgradeSettingsShape,
@@ -53,6 +55,7 @@ export const configShape = z.strictObject({
     .describe('Settings of Kubernetes.'),
   shares: sharesShape.shape.rules,
   home: homeShape.prefault({}).describe('The storage of the home folders and the projects.'),
+  data: dataShape.shape.folders,
   backup: backupSettingsShape
     .pick({ repository: true, member: true, at: true })
     .prefault({})
@@ -80,6 +83,7 @@ const fields: Partial<Record<keyof ClusterConfig, readonly [Section, string]>> =
   gpuDrivers: ['packages', 'gpuDrivers'],
   release: ['packages', 'release'],
   shares: ['shares', 'rules'],
+  data: ['data', 'folders'],
   access: ['access', 'entries'],
   pageNetworks: ['access', 'networks'],
 };
@@ -114,8 +118,9 @@ export function configIn({ settings }: Pick<ClusterView, 'settings'>): ClusterCo
   // ClusterOS keeps these values for itself.
   const { sinceMs: _since, restoredFrom: _clusters, ...backup } = stored.get('backup') ?? {};
   const { move: _move, ...home } = stored.get('home') ?? {};
+  const data = dataFoldersIn({ settings }).map(({ served: _served, ...folder }) => folder);
   const notify = { format: 'off', ...stored.get('notify') };
-  return configShape.safeParse({ ...document, home, backup, notify }).data;
+  return configShape.safeParse({ ...document, home, data, backup, notify }).data;
 }
 
 /** The log index of the last change of the configuration; 0 if it has never been changed. */

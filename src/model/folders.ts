@@ -7,6 +7,9 @@ export const projectsFolder = `${sharedFolder}/projects`;
 /** The lab's module files for Lmod. */
 export const modulesFolder = `${sharedFolder}/modules`;
 
+/** Has a mount point for each data folder. */
+export const dataFolder = '/cluster-data';
+
 export const isShared = (path: string): boolean => `${path}/`.startsWith(`${sharedFolder}/`);
 
 export const defaultKeyFile = '/etc/clusteros/cluster.key';

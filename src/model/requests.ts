@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { accountName, accountShape, renumberingShape } from './accounts.ts';
 import { backupShape, restoreResult, taskStatus, versionShape } from './backup.ts';
+import { inspectionShape } from './data.ts';
 import { shareShape } from './division.ts';
 import { filePlanShape, placeShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
@@ -199,6 +200,13 @@ const files = {
   ),
   /** Whether the member has files of its own to move, or is moving any. */
   'home.hasFilesToMove': request(none, z.boolean()),
+  /** Checks a folder of the member, or an export of a NAS, and counts its files. A recent count may come from a cache. */
+  'data.inspect': request(
+    z.object({ source: text, isOwn: z.boolean(), isRecent: z.boolean() }),
+    z.union([z.object({ refused: text }), inspectionShape]),
+  ),
+  /** The names of the people whose programs on the member have something open in this data folder. */
+  'data.users': request(z.object({ name: text }), list(text)),
   'backup.save': request(forStep.extend({ creates: z.boolean() }), taskStatus),
   /** With `ifDue`, does nothing if the last check was good and is less than a week old. */
   'backup.check': request(forStep.extend({ ifDue: z.boolean(), readsAll: z.boolean() }), taskStatus),

@@ -80,6 +80,10 @@ const shapes = {
     usedGib: count,
     wantedGib: count,
   }),
+  data: z.object({
+    /** The ports of the data folders that the member serves. */
+    servedPorts: list(count),
+  }),
   health: z.object({
     /** The health checks that fail, and their effect. */
     failedChecks: list(z.object({ name: safeText, effect: safeText })),

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { renumberingShape } from './accounts.ts';
 import { backupShape, restoreResult, versionShape } from './backup.ts';
+import { contentsShape } from './data.ts';
 import { amountShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
 import { kubeconfigShape } from './kubeconfig.ts';
@@ -40,6 +41,8 @@ const wantedFolder = z.object({
   path: text,
   kind: z.enum(['home', 'private-home', 'project', 'service', 'modules']),
   id: count,
+  /** Set for a project that everybody may read. */
+  isPublic: z.boolean().optional(),
 });
 export type WantedFolder = z.infer<typeof wantedFolder>;
 
@@ -87,6 +90,8 @@ export const tasks = {
   ),
   /** Counts the files in `folder`, `without` those that match a pattern. `tooLong` has those that no program can copy, by home or project. */
   survey: task({ folder: text, without: list(text), staysOnDisk: z.boolean(), budgetS: count }, surveyShape),
+  /** Counts the files in a file system by their owner. It mounts that for itself, and read-only. */
+  'count-owners': task({ place: mountable, budgetS: count }, contentsShape),
   /** The free bytes in a folder, or in a file system that is not mounted yet. */
   room: task({ place: z.union([text, mountable]) }, count),
   /** `isIdle`: the owner has no process that could use the folder. */

@@ -72,6 +72,7 @@ export function someOf(
 export function sizeText(bytes: number): string {
   if (bytes < 100_000) return `${bytes} B`;
   const mib = bytes / 2 ** 20;
+  if (mib >= 2 ** 20) return `${(mib / 2 ** 20).toFixed(1)} TiB`;
   if (mib >= 1024) return `${(mib / 1024).toFixed(1)} GiB`;
   return `${mib.toFixed(mib < 10 ? 1 : 0)} MiB`;
 }

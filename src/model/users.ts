@@ -114,6 +114,7 @@ const project = z.strictObject({
     .default([])
     .transform(names => [...new Set(names)])
     .describe("The users who can change the project's files."),
+  public: z.boolean().optional().describe("Whether all users can read the project's files."),
   quota: quota.describe(
     'Most space for the project in replicated folders, such as `2T`. Defaults to 80 % of the storage.',
   ),
@@ -306,7 +307,7 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
       each =>
         [
           `project ${each.name}`,
-          `${each.members.join(', ') || 'no members'}${each.quota ? `, quota ${each.quota}` : ''}`,
+          `${each.members.join(', ') || 'no members'}${each.quota ? `, quota ${each.quota}` : ''}${each.public ? ', readable by everybody' : ''}`,
         ] as const,
     ),
   ]);

@@ -52,15 +52,19 @@ export function ensureParents(top: string, path: string): void {
   }
 }
 
-function create(top: string, { path, kind, id }: WantedFolder): void {
+function create(top: string, { path, kind, id, isPublic = false }: WantedFolder): void {
   const target = top + path.slice(sharedFolder.length);
   ensureParents(top, path);
-  if (lstatSync(target, { throwIfNoEntry: false })) return;
+  const present = lstatSync(target, { throwIfNoEntry: false });
+  // Only root can replace an entry of this parent.
+  const isProject = kind === 'project' && present?.isDirectory() && present.uid === 0 && present.gid === id;
+  if (present && isProject) chmodSync(target, (present.mode & 0o7770) | readersOf(isPublic));
+  if (present) return;
   const work = mkdtempSync(`${stagingFor(top, path)}/new-`);
   const staged = `${work}/folder`;
   try {
     mkdirSync(staged, { mode: 0o700 });
-    if (kind === 'project') prepareProject(staged, id);
+    if (kind === 'project') prepareProject(staged, id, isPublic);
     else if (kind === 'modules') chmodSync(staged, 0o755);
     else prepareHome(staged, id, kind);
     renameSync(staged, target);
@@ -82,15 +86,18 @@ function prepareHome(folder: string, uid: number, kind: WantedFolder['kind']): v
   run(['chown', '-hR', `${uid}:${uid}`, folder]);
 }
 
+/** Only the mode of its top folder says who can read a project. So a change is one step, however many files there are. */
+const readersOf = (isPublic: boolean) => (isPublic ? 0o005 : 0);
+
 /** New files get the project's group from the setgid bit, and its write permission from the default ACL, whatever the umask is (acl(5)). */
-function prepareProject(folder: string, gid: number): void {
+function prepareProject(folder: string, gid: number, isPublic: boolean): void {
   chownSync(folder, 0, gid);
-  chmodSync(folder, 0o2770);
+  chmodSync(folder, 0o2770 | readersOf(isPublic));
   giveDefaultAcl(folder, gid);
 }
 
 export function giveDefaultAcl(folder: string, gid: number): void {
-  const acl = ['user::rwx', 'group::rwx', `group:${gid}:rwx`, 'mask::rwx', 'other::---'];
+  const acl = ['user::rwx', 'group::rwx', `group:${gid}:rwx`, 'mask::rwx', 'other::r-x'];
   // Unlike setfacl, this program is on every member. It ignores a file system without ACLs, such as NFS 4.
   run(
     ['systemd-tmpfiles', '--create', '-'],

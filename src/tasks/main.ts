@@ -7,6 +7,7 @@ import { extract, listBackups, listVersions } from './catalogue.ts';
 import { check } from './check.ts';
 import { cleanScratch } from './clean-scratch.ts';
 import { copyHome, planCopy } from './copy-home.ts';
+import { countOwners } from './count-owners.ts';
 import { createFolders } from './create-folders.ts';
 import { writeKubeconfigs } from './kubeconfigs.ts';
 import { measure } from './measure.ts';
@@ -28,6 +29,7 @@ const runners: {
   'write-kubeconfigs': writeKubeconfigs,
   measure,
   survey,
+  'count-owners': countOwners,
   room,
   'clean-scratch': cleanScratch,
   'find-owned': findOwned,

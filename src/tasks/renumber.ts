@@ -12,16 +12,18 @@ import {
 } from 'node:fs';
 import { isWithin, mountOf } from '../host/mounts.ts';
 import { bytesOf } from '../host/raw-paths.ts';
+import { dataRunFolder } from '../integrations/nfs/folder-server.ts';
 import { runFolder } from '../integrations/nfs/server.ts';
 import { type Renumbering, recordFolder, recordOf } from '../model/accounts.ts';
+import { dataFolder } from '../model/folders.ts';
 import { copiesFolder, formerFolder, sharedFolder } from '../model/home.ts';
 import { scratchFolder } from '../model/scratch.ts';
 import type { InputOf, OutputOf } from '../model/tasks.ts';
 import { Census, pruning } from './survey.ts';
 import { hasOwnMounts, presentMounts, run, stream, type Work } from './work.ts';
 
-/** The IDs in these folders are those of the cluster. */
-const clusterFolders = [sharedFolder, formerFolder, copiesFolder, runFolder];
+/** The IDs in these folders are those of the cluster, or of a disk that is also mounted elsewhere. */
+const clusterFolders = [sharedFolder, formerFolder, copiesFolder, runFolder, dataFolder, dataRunFolder];
 const commonFolders = ['/tmp', '/var/tmp', '/dev/shm', '/var/crash', '/var/mail', '/var/spool'];
 const slurmFolders = ['/etc/slurm', '/run/slurm', '/var/lib/slurm', '/var/log/slurm'];
 /** It has most files of a system and few of its people's, so it is searched last. */

@@ -14,8 +14,9 @@ const repositoriesMax = 200;
 const defaultAcl = 'system.posix_acl_default';
 
 /** The group may do what the owner may. A file that others can now change must not keep setuid or setgid. */
-const sharedMode = (stats: Stats) =>
+const sharedMode = (stats: Stats, isPublic: boolean) =>
   (stats.mode & 0o777) |
+  (isPublic ? (stats.mode & 0o500) >> 6 : 0) |
   ((stats.mode & 0o700) >> 3) |
   (stats.isDirectory() ? 0o2000 | (stats.mode & 0o1000) : 0);
 
@@ -27,11 +28,12 @@ export async function repairProject(
   if (top.stats.uid !== 0 || top.stats.gid !== gid)
     throw new Error(`${projectsFolder}/${project} does not belong to the project: run "clusterctl status"`);
   const result = { changed: 0, withheld: 0, ofSystem: 0, failed: 0, cause: '', repositories: [] as string[] };
+  const isPublic = (top.stats.mode & 0o004) !== 0;
   let seen = 0;
 
   /** Returns false if the entry is the system's, or only its owner may decide: she has closed it, or it may have a name outside of the project. */
   function share(path: Buffer, stats: Stats): boolean {
-    if (stats.gid === gid && (stats.mode & 0o7777) === sharedMode(stats)) return true;
+    if (stats.gid === gid && (stats.mode & 0o7777) === sharedMode(stats, isPublic)) return true;
     // Root puts files there that the members may read but not change.
     if (!isPerson(stats.uid)) {
       result.ofSystem += 1;
@@ -44,7 +46,7 @@ export async function repairProject(
       return false;
     }
     chownSync(path, -1, gid);
-    chmodSync(path, sharedMode(stats));
+    chmodSync(path, sharedMode(stats, isPublic));
     result.changed += 1;
     return true;
   }

@@ -27,7 +27,7 @@ import { sendEvents, watch } from '../handlers/events.ts';
 import { healthOf } from '../handlers/health.ts';
 import { compareCopies, useCopy } from '../handlers/home-copies.ts';
 import { planRepair, repairVolume } from '../handlers/home-repair.ts';
-import { checkDisk, homeUsageOf, moveDisk, repairProject } from '../handlers/homes.ts';
+import { checkDisk, getHomeUsage, moveDisk, repairProject } from '../handlers/homes.ts';
 import { invite, tailnetGrants } from '../handlers/invite.ts';
 import { getJob, getJobProgress, getLoad, listJobs } from '../handlers/job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
@@ -159,7 +159,7 @@ export const requests: {
   GetRunResult: ['administrator', getRunResult],
   ReadLog: ['administrator', readLog],
   GetSupportFiles: ['administrator', getSupportFiles],
-  GetHomeUsage: ['administrator', admin => homeUsageOf(admin, false)],
+  GetHomeUsage: ['administrator', getHomeUsage],
   TestNotification: [
     'administrator',
     async (admin, { heartbeat }) => {

@@ -191,7 +191,7 @@ async function startAgent(
     host,
     peers,
     diagnose: () => findings(config, host),
-    workload: reused(workloadLifeMs, () => collectWorkload({ agent, peers })),
+    workload: reused(workloadLifeMs, () => collectWorkload({ agent, peers, host })),
     ...(tailnet && { tailnetTag: config.values['integrations.tailscale.tag'] }),
     caller: noCaller,
   };

@@ -1,5 +1,6 @@
 // Starts the operations with which a member leaves the cluster, or gives up its name.
 
+import { foldersOn, pathOf } from '../../model/data.ts';
 import { isEvacuating, isHere } from '../../model/drains.ts';
 import { storageMembers } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
@@ -58,6 +59,10 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
     ...votersEffects(view, node),
     `wait for the running jobs of ${node.name}, and remove it from the cluster`,
     ...kubernetesEffects(view, node),
+    ...foldersOn(view, node.name).map(
+      each =>
+        `make programs that use ${pathOf(each)} wait, until you run "clusterctl home data remove ${each.name}"`,
+    ),
   ];
   const disruption = removalDisruption(view, node.id);
   if (disruption?.isPermanent)

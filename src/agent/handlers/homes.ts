@@ -1,6 +1,7 @@
 // Measures the replicated shared folders, repairs a project, and puts a copy on a whole disk.
 
 import { randomUUID } from 'node:crypto';
+import { spaceTimeoutMs } from '../../host/limits.ts';
 import { isHere } from '../../model/drains.ts';
 import { type HomeUsage, storageInUse } from '../../model/home.ts';
 import { memberAt } from '../../model/placement.ts';
@@ -12,8 +13,9 @@ import { askMember, onlineMember } from '../request/ask.ts';
 import { authorise } from '../request/caller.ts';
 import { openOperation, refuseConflict } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
-import { denied, notFound, rejected, unavailable } from '../request/refusal.ts';
+import { denied, notFound, Refusal, rejected, unavailable } from '../request/refusal.ts';
 import { signerOf } from '../request/signer.ts';
+import { dataUsage } from './data.ts';
 
 /** @param isRecent whether an earlier measurement will do @throws Refusal */
 export async function homeUsageOf(admin: AdminContext, isRecent: boolean): Promise<HomeUsage> {
@@ -25,6 +27,17 @@ export async function homeUsageOf(admin: AdminContext, isRecent: boolean): Promi
     );
   return await askMember(admin, serverIn(view), 'home.usage', { isRecent });
 }
+
+export const getHomeUsage: Handler<'GetHomeUsage'> = async admin => {
+  const dataFolders = await dataUsage(admin, spaceTimeoutMs);
+  try {
+    return { ...(await homeUsageOf(admin, false)), dataFolders };
+  } catch (error) {
+    if (!(error instanceof Refusal) || dataFolders.length === 0) throw error;
+    const hasReplicas = storageInUse(admin.agent.view()) === 'replicated';
+    return { dataFolders, problem: hasReplicas ? error.message : '' };
+  }
+};
 
 /** @throws Refusal */
 export function serverIn(view: ClusterView): ViewNode {

@@ -16,6 +16,7 @@ import { scratchFolder } from '../../model/scratch.ts';
 import { peerNamed } from '../request/decide.ts';
 import type { AdminContext } from '../request/handler.ts';
 import { unavailable } from '../request/refusal.ts';
+import { dataUsage } from './data.ts';
 import { exclusiveOf } from './services.ts';
 
 /** A disk that takes longer is left out, so that a dead mount does not hold up the page. */
@@ -59,13 +60,18 @@ export function reused<Result>(lifeMs: number, collect: () => Promise<Result>): 
   };
 }
 
-export async function collectWorkload({ agent, peers }: Asking): Promise<Workload> {
+export async function collectWorkload({
+  agent,
+  peers,
+  host,
+}: Asking & Pick<AdminContext, 'host'>): Promise<Workload> {
   const members = agent.records().filter(({ id, state }) => isReachable(state) && agent.isAdmitted(id));
   const problems: string[] = [];
   const services = agent.state.assignments.flatMap(({ exclusive, service }) =>
     exclusive && (service === 'slurm' || service === 'k3s') ? service : [],
   );
-  const [usages, workloads] = await Promise.all([
+  const [dataFolders, usages, workloads] = await Promise.all([
+    dataUsage({ agent, host }, diskAnswerMs),
     Promise.all(members.map(member => peers.usage(member))),
     Promise.all(
       services.map(service =>
@@ -103,6 +109,7 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
     jobs: known.flatMap(({ jobs }) => jobs),
     isShortened: known.some(({ isShortened }) => isShortened),
     nodes,
+    dataFolders,
     pods: known.flatMap(({ pods }) => pods),
     podServices: known.flatMap(each => each.services),
     problems: [...problems, ...known.map(({ problem }) => problem).filter(each => each !== '')],

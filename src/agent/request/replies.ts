@@ -11,6 +11,7 @@ import { isUnsettling, standingFailures } from '../../api/operations.ts';
 import { quorumOf } from '../../election/quorum.ts';
 import { isEnded, isReachable, type MemberRecord } from '../../membership/member.ts';
 import { disruptions, workLeft } from '../../model/availability.ts';
+import { foldersOn, pathOf } from '../../model/data.ts';
 import { reasonsOf } from '../../model/drains.ts';
 import type { Operation } from '../../model/operations.ts';
 import type { Finding } from '../../model/problems/finding.ts';
@@ -147,6 +148,7 @@ function availabilityOf({ options: { controllers } }: Agent, view: ClusterView, 
     drainPhase,
     workLeft: drainPhase === 'drained' ? [] : workLeft(view, controllers, node).map(({ text }) => text),
     disruptions: disruptions(view, controllers, node).map(({ text }) => text),
+    dataFolders: foldersOn(view, node.name).map(pathOf),
   };
 }
 

@@ -7,6 +7,7 @@ import type { Accusation as _clusteros_v1_Accusation, Accusation__Output as _clu
 import type { ChangeVotingRequest as _clusteros_v1_ChangeVotingRequest, ChangeVotingRequest__Output as _clusteros_v1_ChangeVotingRequest__Output } from './clusteros/v1/ChangeVotingRequest.ts';
 import type { ClusterServiceClient as _clusteros_v1_ClusterServiceClient, ClusterServiceDefinition as _clusteros_v1_ClusterServiceDefinition } from './clusteros/v1/ClusterService.ts';
 import type { ClusterStatus as _clusteros_v1_ClusterStatus, ClusterStatus__Output as _clusteros_v1_ClusterStatus__Output } from './clusteros/v1/ClusterStatus.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from './clusteros/v1/DataFolder.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
 import type { Event as _clusteros_v1_Event, Event__Output as _clusteros_v1_Event__Output } from './clusteros/v1/Event.ts';
@@ -70,6 +71,7 @@ export interface ProtoGrpcType {
       ChangeVotingRequest: MessageTypeDefinition<_clusteros_v1_ChangeVotingRequest, _clusteros_v1_ChangeVotingRequest__Output>
       ClusterService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_ClusterServiceClient> & { service: _clusteros_v1_ClusterServiceDefinition }
       ClusterStatus: MessageTypeDefinition<_clusteros_v1_ClusterStatus, _clusteros_v1_ClusterStatus__Output>
+      DataFolder: MessageTypeDefinition<_clusteros_v1_DataFolder, _clusteros_v1_DataFolder__Output>
       Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
       DiskKind: EnumTypeDefinition
       DrainMemberRequest: MessageTypeDefinition<_clusteros_v1_DrainMemberRequest, _clusteros_v1_DrainMemberRequest__Output>

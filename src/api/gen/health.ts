@@ -12,6 +12,7 @@ import type { CheckReportsRequest as _clusteros_v1_CheckReportsRequest, CheckRep
 import type { CheckReportsResponse as _clusteros_v1_CheckReportsResponse, CheckReportsResponse__Output as _clusteros_v1_CheckReportsResponse__Output } from './clusteros/v1/CheckReportsResponse.ts';
 import type { ClusterServiceClient as _clusteros_v1_ClusterServiceClient, ClusterServiceDefinition as _clusteros_v1_ClusterServiceDefinition } from './clusteros/v1/ClusterService.ts';
 import type { ClusterStatus as _clusteros_v1_ClusterStatus, ClusterStatus__Output as _clusteros_v1_ClusterStatus__Output } from './clusteros/v1/ClusterStatus.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from './clusteros/v1/DataFolder.ts';
 import type { DiagnoseRequest as _clusteros_v1_DiagnoseRequest, DiagnoseRequest__Output as _clusteros_v1_DiagnoseRequest__Output } from './clusteros/v1/DiagnoseRequest.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
@@ -95,6 +96,7 @@ export interface ProtoGrpcType {
       CheckReportsResponse: MessageTypeDefinition<_clusteros_v1_CheckReportsResponse, _clusteros_v1_CheckReportsResponse__Output>
       ClusterService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_ClusterServiceClient> & { service: _clusteros_v1_ClusterServiceDefinition }
       ClusterStatus: MessageTypeDefinition<_clusteros_v1_ClusterStatus, _clusteros_v1_ClusterStatus__Output>
+      DataFolder: MessageTypeDefinition<_clusteros_v1_DataFolder, _clusteros_v1_DataFolder__Output>
       DiagnoseRequest: MessageTypeDefinition<_clusteros_v1_DiagnoseRequest, _clusteros_v1_DiagnoseRequest__Output>
       Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
       DiskKind: EnumTypeDefinition

@@ -4,6 +4,7 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { Accusation as _clusteros_v1_Accusation, Accusation__Output as _clusteros_v1_Accusation__Output } from './clusteros/v1/Accusation.ts';
 import type { CancelJobRequest as _clusteros_v1_CancelJobRequest, CancelJobRequest__Output as _clusteros_v1_CancelJobRequest__Output } from './clusteros/v1/CancelJobRequest.ts';
 import type { CancelJobResponse as _clusteros_v1_CancelJobResponse, CancelJobResponse__Output as _clusteros_v1_CancelJobResponse__Output } from './clusteros/v1/CancelJobResponse.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from './clusteros/v1/DataFolder.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { GetJobProgressRequest as _clusteros_v1_GetJobProgressRequest, GetJobProgressRequest__Output as _clusteros_v1_GetJobProgressRequest__Output } from './clusteros/v1/GetJobProgressRequest.ts';
 import type { GetJobRequest as _clusteros_v1_GetJobRequest, GetJobRequest__Output as _clusteros_v1_GetJobRequest__Output } from './clusteros/v1/GetJobRequest.ts';
@@ -51,6 +52,7 @@ export interface ProtoGrpcType {
       Accusation: MessageTypeDefinition<_clusteros_v1_Accusation, _clusteros_v1_Accusation__Output>
       CancelJobRequest: MessageTypeDefinition<_clusteros_v1_CancelJobRequest, _clusteros_v1_CancelJobRequest__Output>
       CancelJobResponse: MessageTypeDefinition<_clusteros_v1_CancelJobResponse, _clusteros_v1_CancelJobResponse__Output>
+      DataFolder: MessageTypeDefinition<_clusteros_v1_DataFolder, _clusteros_v1_DataFolder__Output>
       Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
       DiskKind: EnumTypeDefinition
       GetJobProgressRequest: MessageTypeDefinition<_clusteros_v1_GetJobProgressRequest, _clusteros_v1_GetJobProgressRequest__Output>

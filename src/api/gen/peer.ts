@@ -12,6 +12,7 @@ import type { ConfirmRequest as _clusteros_v1_ConfirmRequest, ConfirmRequest__Ou
 import type { ContentPiece as _clusteros_v1_ContentPiece, ContentPiece__Output as _clusteros_v1_ContentPiece__Output } from './clusteros/v1/ContentPiece.ts';
 import type { CounterpartReply as _clusteros_v1_CounterpartReply, CounterpartReply__Output as _clusteros_v1_CounterpartReply__Output } from './clusteros/v1/CounterpartReply.ts';
 import type { CounterpartRequest as _clusteros_v1_CounterpartRequest, CounterpartRequest__Output as _clusteros_v1_CounterpartRequest__Output } from './clusteros/v1/CounterpartRequest.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from './clusteros/v1/DataFolder.ts';
 import type { DecideReply as _clusteros_v1_DecideReply, DecideReply__Output as _clusteros_v1_DecideReply__Output } from './clusteros/v1/DecideReply.ts';
 import type { DecideRequest as _clusteros_v1_DecideRequest, DecideRequest__Output as _clusteros_v1_DecideRequest__Output } from './clusteros/v1/DecideRequest.ts';
 import type { DescribeClusterReply as _clusteros_v1_DescribeClusterReply, DescribeClusterReply__Output as _clusteros_v1_DescribeClusterReply__Output } from './clusteros/v1/DescribeClusterReply.ts';
@@ -77,6 +78,7 @@ export interface ProtoGrpcType {
       ContentPiece: MessageTypeDefinition<_clusteros_v1_ContentPiece, _clusteros_v1_ContentPiece__Output>
       CounterpartReply: MessageTypeDefinition<_clusteros_v1_CounterpartReply, _clusteros_v1_CounterpartReply__Output>
       CounterpartRequest: MessageTypeDefinition<_clusteros_v1_CounterpartRequest, _clusteros_v1_CounterpartRequest__Output>
+      DataFolder: MessageTypeDefinition<_clusteros_v1_DataFolder, _clusteros_v1_DataFolder__Output>
       DecideReply: MessageTypeDefinition<_clusteros_v1_DecideReply, _clusteros_v1_DecideReply__Output>
       DecideRequest: MessageTypeDefinition<_clusteros_v1_DecideRequest, _clusteros_v1_DecideRequest__Output>
       DescribeClusterReply: MessageTypeDefinition<_clusteros_v1_DescribeClusterReply, _clusteros_v1_DescribeClusterReply__Output>

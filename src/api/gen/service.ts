@@ -4,6 +4,7 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { AcceptGpusRequest as _clusteros_v1_AcceptGpusRequest, AcceptGpusRequest__Output as _clusteros_v1_AcceptGpusRequest__Output } from './clusteros/v1/AcceptGpusRequest.ts';
 import type { AcceptGpusResponse as _clusteros_v1_AcceptGpusResponse, AcceptGpusResponse__Output as _clusteros_v1_AcceptGpusResponse__Output } from './clusteros/v1/AcceptGpusResponse.ts';
 import type { Accusation as _clusteros_v1_Accusation, Accusation__Output as _clusteros_v1_Accusation__Output } from './clusteros/v1/Accusation.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from './clusteros/v1/DataFolder.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
 import type { Facts as _clusteros_v1_Facts, Facts__Output as _clusteros_v1_Facts__Output } from './clusteros/v1/Facts.ts';
@@ -55,6 +56,7 @@ export interface ProtoGrpcType {
       AcceptGpusResponse: MessageTypeDefinition<_clusteros_v1_AcceptGpusResponse, _clusteros_v1_AcceptGpusResponse__Output>
       Accusation: MessageTypeDefinition<_clusteros_v1_Accusation, _clusteros_v1_Accusation__Output>
       CopyState: EnumTypeDefinition
+      DataFolder: MessageTypeDefinition<_clusteros_v1_DataFolder, _clusteros_v1_DataFolder__Output>
       Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
       DiskKind: EnumTypeDefinition
       DrainMemberRequest: MessageTypeDefinition<_clusteros_v1_DrainMemberRequest, _clusteros_v1_DrainMemberRequest__Output>

@@ -2,6 +2,7 @@
 
 import type { HomeFolder__Output } from '../../api/gen/clusteros/v1/HomeFolder.ts';
 import { sizeText } from '../../model/text.ts';
+import { exitCode } from '../exit.ts';
 import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';
@@ -10,6 +11,7 @@ import { changeConfig, configOf } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { useCopy, verify } from './home-copies.ts';
+import { addData, dataNoun } from './home-data.ts';
 import { repair } from './home-repair.ts';
 import { memberNamed } from './members.ts';
 
@@ -20,13 +22,14 @@ const examples = `Examples:
   clusterctl service show home            # show the copies and the free space
   clusterctl home usage                   # show who uses the space
   clusterctl home use-disk atlas /dev/sdb # put a copy on a disk of atlas
+  clusterctl home data add images atlas:/mnt/raid   # show a large disk on all members
   clusterctl home verify                  # compare the two copies
 `;
 
 export function addHome(program: Verb): void {
   const home = program
     .command('home')
-    .description('Share /cluster, with the home folders and the projects, between the members.')
+    .description('Share the home folders, the projects and large data sets between the members.')
     .addHelpText('before', examples);
   home
     .verb(
@@ -50,7 +53,7 @@ export function addHome(program: Verb): void {
   home
     .verb(
       'usage',
-      'Show the size of the replicated home folders, and who uses the most space.',
+      'Show who uses the space in the replicated home folders, and the room in the data folders.',
       formats,
       homeTimeoutMsDefault,
     )
@@ -92,12 +95,13 @@ export function addHome(program: Verb): void {
     .option('--dry-run', 'show the damage and the plan, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(repair);
+  addData(home);
 }
 
-async function usage(session: Session): Promise<void> {
+async function usage(session: Session): Promise<number> {
   const asked = session.client.getHomeUsage();
   const result = await withProgress(session, asked, async () => 'measuring the home folders');
-  const { usedBytes, freeBytes, growthBytes, folders } = result;
+  const { usedBytes, freeBytes, growthBytes, folders, dataFolders, problem } = result;
   const sizeBytes = usedBytes + freeBytes + growthBytes;
   const growth = growthBytes > 0 ? ` now; ${sizeText(growthBytes)} can be added as the folders fill` : '';
   const share = (bytes: number) => `${Math.round((100 * bytes) / Math.max(1, sizeBytes))} %`;
@@ -109,12 +113,19 @@ async function usage(session: Session): Promise<void> {
       { title: 'SHARE', cell: ({ bytes }) => share(bytes) },
     ],
   };
-  await printList(session, noun, folders, { sizeBytes, usedBytes, freeBytes, growthBytes, folders });
-  if (isTable(session))
+  const all = { sizeBytes, usedBytes, freeBytes, growthBytes, folders, dataFolders };
+  if (sizeBytes > 0 || !isTable(session)) await printList(session, noun, folders, all);
+  if (isTable(session) && sizeBytes > 0)
     note(
       session.shell,
       `${sizeText(usedBytes)} of ${sizeText(sizeBytes)} used (${share(usedBytes)}), ${sizeText(freeBytes)} free${growth}.`,
     );
+  if (isTable(session) && dataFolders.length > 0) {
+    if (sizeBytes > 0) session.shell.stdout.write('\n');
+    await printList(session, dataNoun, dataFolders);
+  }
+  if (problem !== '') note(session.shell, `The home folders were not measured: ${plain(problem)}.`);
+  return problem === '' ? exitCode.done : exitCode.unhealthy;
 }
 
 async function useDisk(

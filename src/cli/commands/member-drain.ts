@@ -7,6 +7,7 @@ import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { note, plain } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
+import { dataOutageText } from './home-data.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
@@ -82,12 +83,13 @@ async function drain(
   let member = memberNamed((await client.listMembers()).members, wanted);
   const { id, name } = member;
   const disruption = disruptionText(member);
+  const ofData = await dataOutageText(session, member);
   if (dryRun) {
     const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
     const then = requeue ? `restart on other members ${moved}` : 'continue';
     const work = plain(member.workLeft.join('; '));
     shell.stdout.write(
-      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}${disruption && ` ${disruption}`}\n`,
+      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}${disruption && ` ${disruption}`}${ofData && ` ${ofData}`}\n`,
     );
     return note(shell, 'Nothing was changed.');
   }
@@ -125,5 +127,8 @@ async function drain(
   const undo = `To undo this, run "clusterctl member resume ${name}".`;
   const { disruptions } = member;
   const warning = disruptions.length === 0 ? '' : `Warning: ${disruptionText(member)}\n`;
+  // A drain can take days, so the jobs are looked up again.
+  const readers = wait ? await dataOutageText(session, member) : ofData;
   await print(session, { id, name, disruptions }, `${name} ${state}. ${undo}\n${warning}`);
+  if (readers !== '') note(shell, `It still serves its data folders. ${readers}`);
 }

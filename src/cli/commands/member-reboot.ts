@@ -7,6 +7,7 @@ import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { confirm, note, plain } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
+import { dataOutageText } from './home-data.ts';
 import { disruptionText } from './member-drain.ts';
 import { memberNamed } from './members.ts';
 
@@ -60,9 +61,10 @@ async function reboot(session: Session, flags: Flags, wanted: string): Promise<v
     `This will reboot ${name} once its work has ${requeue ? 'ended or moved' : 'ended'}, and end the login sessions there.`,
     disruption &&
       `${disruption} ${force ? 'The reboot will not wait.' : 'The reboot will not begin while this is so.'}`,
+    await dataOutageText(session, member),
   ]
-    .join(' ')
-    .trim();
+    .filter(Boolean)
+    .join(' ');
   if (flags.dryRun) {
     shell.stdout.write(`${what}\n`);
     return note(shell, 'Nothing was changed.');

@@ -50,7 +50,7 @@ async function remove(
 ): Promise<void> {
   const { client, shell } = session;
   const { members, voters } = await client.listMembers();
-  const { name, state, role, id, services } = memberNamed(members, wanted);
+  const { name, state, role, id, services, dataFolders } = memberNamed(members, wanted);
   // Replace the keys by default if the machine is offline, because it may have been stolen.
   const isOff = ['dead', 'left'].includes(state);
   const rotates = rotate ?? isOff;
@@ -62,6 +62,8 @@ async function remove(
       'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&
       `${name} has these roles: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
+    dataFolders.length > 0 &&
+      `Programs that use ${dataFolders.join(' or ')} will wait until ${name} joins again, or until you run "clusterctl home data remove".`,
     rotates &&
       `The other members will get new keys because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
   ]

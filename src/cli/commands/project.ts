@@ -18,6 +18,7 @@ import type { Session, Verb } from '../verb.ts';
 const examples = `Examples:
   clusterctl project add vision --member ada bob   # create /cluster/projects/vision
   clusterctl project set vision --member cem --remove-member bob
+  clusterctl project set vision --public           # let everybody read it
   clusterctl project repair vision                 # after bringing files into it
   clusterctl project list
 `;
@@ -28,6 +29,7 @@ interface Flags {
   readonly member?: readonly string[];
   readonly removeMember?: readonly string[];
   readonly quota?: string;
+  readonly public?: boolean;
   readonly dryRun: boolean;
 }
 
@@ -36,9 +38,12 @@ const projectNoun: Noun<Project> = {
     { title: 'NAME', widthMin: 8, cell: ({ name }) => name },
     { title: 'FOLDER', cell: ({ name }) => `${projectsFolder}/${name}` },
     { title: 'MEMBERS', cell: ({ members }) => members.join(',') },
+    { title: 'READERS', cell: each => (each.public ? 'everybody' : 'members') },
     { title: 'QUOTA', cell: ({ quota = '' }) => quota },
   ],
 };
+
+const publicOption = ['--public', 'let all users read the files'] as const;
 
 export function addProject(program: Verb): void {
   const project = program
@@ -56,11 +61,14 @@ export function addProject(program: Verb): void {
   change('add', `Create a folder in ${projectsFolder}, and a group for its members.`)
     .option('--member <USER...>', 'users who can change the files')
     .option(...quotaOption)
+    .option(...publicOption)
     .run(add);
-  change('set', "Change a project's members and its quota.")
+  change('set', "Change a project's members, its readers and its quota.")
     .option('--member <USER...>', 'users to add')
     .option('--remove-member <USER...>', 'users to remove')
     .option(...quotaOption)
+    .option(...publicOption)
+    .option('--no-public', 'let only the members read the files')
     .run(set);
   change('remove', 'Remove all members from a project. Keeps its folder and its files.').run(
     (session, { dryRun }, name: string) => changeProject(session, dryRun, name, () => []),
@@ -113,13 +121,13 @@ async function trust(session: Session, repositories: readonly string[]): Promise
 
 async function add(
   session: Session,
-  { member: members = [], quota, dryRun }: Flags,
+  { member: members = [], quota, public: isPublic, dryRun }: Flags,
   name: string,
 ): Promise<number> {
   const code = await changeConfig(session, { dryRun }, ({ projects }) => {
     if (projects.some(each => each.name === name))
       throw new CliError(exitCode.failed, `project ${name} already exists`, 'run "clusterctl project set"');
-    return { projects: [...projects, { name, members, ...quotaField(quota) }] };
+    return { projects: [...projects, { name, members, public: isPublic, ...quotaField(quota) }] };
   });
   if (!dryRun) note(session.shell, `The members can use ${projectsFolder}/${name} from their next login on.`);
   return code;
@@ -127,15 +135,16 @@ async function add(
 
 function set(
   session: Session,
-  { member = [], removeMember = [], quota, dryRun }: Flags,
+  { member = [], removeMember = [], quota, public: isPublic, dryRun }: Flags,
   name: string,
 ): Promise<number> {
-  if (member.length + removeMember.length === 0 && quota === undefined)
+  if (member.length + removeMember.length === 0 && quota === undefined && isPublic === undefined)
     throw usageError('no change was given', 'run "clusterctl project set --help"');
   return changeProject(session, dryRun, name, ({ members, ...rest }) => [
     {
       ...rest,
       ...quotaField(quota),
+      ...(isPublic !== undefined && { public: isPublic || undefined }),
       members: [...members, ...member].filter(each => !removeMember.includes(each)),
     },
   ]);

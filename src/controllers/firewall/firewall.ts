@@ -12,8 +12,9 @@ import { type KubernetesPolicy, type Policy, rulesetText } from '../../integrati
 import type { StoragePolicy } from '../../integrations/nftables/storage-rules.ts';
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
+import { dataFoldersIn, foldersOn, isOfMember, sourceOf } from '../../model/data.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
-import { isIpv4 } from '../../model/home.ts';
+import { isIpv4, nfsPort } from '../../model/home.ts';
 import { keeperStatus } from '../../model/namespaces.ts';
 import { notebookPorts } from '../../model/notebooks.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
@@ -25,6 +26,7 @@ import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { forwardsOnlyForUs, startForwarding, stopForwarding } from './forwarding.ts';
 import { otherAddressesMax } from './limits.ts';
 import { agentPorts, canRun, helperPorts, servicePorts, storageListeners } from './ports.ts';
 import { reclaimLowPorts, releasePorts, reservePorts } from './reservation.ts';
@@ -35,6 +37,7 @@ export function firewallController({ ports }: Pick<Context, 'ports'>) {
     name: service,
     settings,
     async withdraw(host): Promise<string | undefined> {
+      await stopForwarding(host);
       await removeTable(host);
       await releasePorts(host);
       await keepUfw(host, []);
@@ -86,11 +89,13 @@ class FirewallRole implements RoleGroup {
     const report = { service, role: service, token: 0, step: '', detail: '', status };
     const ofAgent = agentPorts(own, this.#agentPorts);
     const ofServices = servicePorts(view, own);
+    const servesData = foldersOn(view, own.name).length > 0;
     let policy: Policy;
     let script: string;
     try {
       policy = await this.#policy(host, view, own, [...ofAgent, ...ofServices]);
       script = rulesetText(policy);
+      if (!servesData) await stopForwarding(host);
       await this.#table.keep(host, script);
     } catch (error) {
       // Users must not get the ports just because the table is missing. The first problem is the one to report.
@@ -104,8 +109,8 @@ class FirewallRole implements RoleGroup {
     } as const;
     const ofStorage = policy.storage ? storageListeners : [];
     try {
-      if (policy.storage) await reclaimLowPorts(host);
-      if (policy.storage?.serverIp) await followServer(host, own.ip, policy.storage.serverIp);
+      if (policy.storage) await keepStorage(host, policy.storage);
+      if (servesData && policy.device) await startForwarding(host, policy.device);
       const ports = [...ofAgent, ...ofServices]
         .filter(({ from }) => from === 'tailnet')
         .map(({ number }) => number);
@@ -141,6 +146,7 @@ class FirewallRole implements RoleGroup {
     // slurmctld and slurmdbd are the only daemons that do not run as root.
     this.#slurmId ??= (await entriesOf(host, 'passwd', ['slurm']))[0]?.[2];
     const members = (await Promise.all(view.nodes.map(addressesOf))).flat();
+    const hasStorage = view.storage.volume !== undefined || dataFoldersIn(view).some(isOfMember);
     const otherAddresses = view.nodes.flatMap(publishedAddresses);
     return {
       device: this.#device,
@@ -157,7 +163,7 @@ class FirewallRole implements RoleGroup {
         kubernetes: kubernetesPolicy(view, ownIp, this.#agentPorts),
       }),
       containerBridges: await containerBridges(host),
-      ...(view.storage.volume && isIpv4(own.ip) && { storage: storagePolicy(view) }),
+      ...(hasStorage && isIpv4(own.ip) && { storage: await storagePolicy(host, view, this.#device) }),
     };
   }
 }
@@ -187,7 +193,23 @@ function kubernetesPolicy(view: ClusterView, ownIp: string, ports: Context['port
   };
 }
 
-function storagePolicy(view: ClusterView): StoragePolicy {
+/** @throws ServiceError */
+async function keepStorage(host: Host, { ownIp, serverIp, folders }: StoragePolicy): Promise<void> {
+  await reclaimLowPorts(
+    host,
+    folders.map(({ port }) => port),
+  );
+  if (serverIp) await followServer(host, ownIp, serverIp, nfsPort);
+  for (const each of folders)
+    if (each.serverIp && each.serverIp !== ownIp) await followServer(host, ownIp, each.serverIp, each.port);
+}
+
+async function storagePolicy(
+  host: Host,
+  view: ClusterView,
+  device: string | undefined,
+): Promise<StoragePolicy> {
+  const servesData = foldersOn(view, view.self.name).length > 0;
   const members = view.nodes.filter(({ ip }) => isIpv4(ip));
   const isOpen = ({ reports }: ViewNode) =>
     reports.map(faultOf).some(code => code === 'firewall-off' || code === 'nft-missing');
@@ -196,6 +218,13 @@ function storagePolicy(view: ClusterView): StoragePolicy {
     serverIp: members.find(({ id }) => id === view.storage.volume?.server.node)?.ip,
     members: members.map(({ ip }) => ip),
     admitted: members.filter(each => !isOpen(each)).map(({ ip }) => ip),
+    folders: dataFoldersIn(view)
+      .filter(isOfMember)
+      .map(each => ({
+        port: each.served.port,
+        serverIp: members.find(({ name }) => name === sourceOf(each).machine)?.ip,
+      })),
+    isNoRouter: servesData && device !== undefined && (await forwardsOnlyForUs(host, device)),
   };
 }
 

@@ -48,11 +48,11 @@ const clientPorts = [665, 666, 667, 668];
  * Where the lab lets users bind low ports, ends their programs on those that the shared folders need. The kernel binds these by itself and
  * at any time, so there is no start before which to do it.
  */
-export async function reclaimLowPorts(host: Host): Promise<void> {
+export async function reclaimLowPorts(host: Host, dataPorts: readonly number[]): Promise<void> {
   const firstOpen = Number((await textOf(host, '/proc/sys/net/ipv4/ip_unprivileged_port_start')) ?? 1024);
   await evictUsers(
     host,
-    [...storagePorts, ...clientPorts].filter(port => port >= firstOpen),
+    [...storagePorts, ...dataPorts, ...clientPorts].filter(port => port >= firstOpen),
   );
 }
 

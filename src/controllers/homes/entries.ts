@@ -46,6 +46,7 @@ export function wantedFolders(view: ClusterView): readonly WantedFolder[] {
       path: `${projectsFolder}/${name}`,
       kind: 'project' as const,
       id: gid,
+      isPublic: projects.some(each => each.name === name && each.public),
     })),
     ...services.map(path => ({ path, kind: 'service' as const, id: nobodyId })),
     ...(storageInUse(view) === 'none' ? [] : [{ path: modulesFolder, kind: 'modules' as const, id: 0 }]),
@@ -60,6 +61,11 @@ const areArriving = (view: ClusterView) =>
   );
 
 const isOpen = (entry: Entry | undefined) => entry !== undefined && (entry.mode & 0o022) !== 0;
+
+function hasWrongReaders({ kind, id, isPublic = false }: WantedFolder, entry: Entry | undefined): boolean {
+  const isProject = kind === 'project' && entry?.isFolder && entry.uid === 0 && entry.gid === id;
+  return isProject === true && (entry.mode & 0o007) !== (isPublic ? 0o005 : 0);
+}
 
 function problemWith({ path, kind, id }: WantedFolder, entry: Entry | undefined): readonly Problem[] {
   if (entry?.isCovered) return [newProblem('folder-covered', { uid: entry.uid, path })];
@@ -87,7 +93,9 @@ export class Entries {
     const look = () => entriesAt(host, [...parents, ...wanted.map(({ path }) => path)]);
     let entries = await look();
     const isHeld = areArriving(view);
-    const missing = wanted.filter(({ path, kind }) => !entries.has(path) && !(isHeld && kind !== 'service'));
+    const isUnfinished = (each: WantedFolder) =>
+      !entries.has(each.path) || hasWrongReaders(each, entries.get(each.path));
+    const missing = wanted.filter(each => isUnfinished(each) && !(isHeld && each.kind !== 'service'));
     const isServer = isServedHere(view);
     // The quotas come first, because a new folder inherits its quota and its ACL from where it is staged.
     const areOff = isHeld || storageInUse(view) !== 'replicated';

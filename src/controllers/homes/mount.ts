@@ -5,7 +5,7 @@ import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
 import { homeMountUnit, homeUnit, isMounted, presentMount, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
-import { failureUnconfined, runUnconfined, systemctl } from '../../host/systemd.ts';
+import { detachMount, runUnconfined, systemctl } from '../../host/systemd.ts';
 import { minorOf } from '../../integrations/drbd/drbd.ts';
 import { exportAt, prepareClient, replicatedExport } from '../../integrations/nfs/client.ts';
 import { serverUnit } from '../../integrations/nfs/server.ts';
@@ -14,6 +14,9 @@ import { isHere } from '../../model/drains.ts';
 import {
   isIpv4,
   isPath,
+  nfsPort,
+  probeFolder,
+  service,
   sharedFolder,
   sharedMark,
   storagePackages,
@@ -46,7 +49,7 @@ async function stopMount(host: Host): Promise<void> {
   await systemctl(host, 'stop', homeUnit);
   await systemctl(host, 'disable', homeUnit);
   if (await presentMount(host)) throw new Waiting('mount', `${sharedFolder} is still mounted`);
-  await forgetRelease(host);
+  await forgetRelease(host, service);
 }
 
 /** Unmounts the shared folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
@@ -63,26 +66,20 @@ const isSilent = (host: Host) =>
     () => true,
   );
 
-/** umount may wait for the server after it has detached the folders, so the caller checks the result. @param isForced fails waiting programs */
-async function detach(host: Host, isForced: boolean): Promise<void> {
-  const options = ['--lazy', '--internal-only', '--no-canonicalize', ...(isForced ? ['--force'] : [])];
-  await failureUnconfined(host, ['umount', ...options, sharedFolder], mountTimeoutMs / 1000);
-}
-
 const describes = (unit: string | undefined, storage: string) =>
   unit?.includes(`\nWhat=${storage === 'replicated' ? replicatedExport.what : storage}\n`) === true;
 
 /** Lets go of a former storage that does not respond. Its programs would otherwise keep it in use for ever. */
 export async function abandonFormer(host: Host, storage: string): Promise<void> {
   const isFormer = (await isMounted(host)) && !describes(await textOf(host, homeMountUnit), storage);
-  if (isFormer && (await isSilent(host))) await detach(host, true);
+  if (isFormer && (await isSilent(host))) await detachMount(host, sharedFolder, true);
 }
 
 /** Unmounts the shared folders of a machine that is no member any more, even if they are in use, and removes an empty mount point. */
 export async function detachHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, homeMountUnit))) return;
   // The server no longer answers a removed member.
-  if (await presentMount(host)) await detach(host, await isSilent(host));
+  if (await presentMount(host)) await detachMount(host, sharedFolder, await isSilent(host));
   await unmountHome(host);
   await host.run('rmdir', [sharedFolder], { timeoutMs: commandTimeoutMs });
 }
@@ -182,7 +179,14 @@ export async function mount(
   if (former !== text || !(await isLoaded(host))) await systemctl(host, 'enable', homeUnit);
   if (!isUp) await startMount(host, view, memory);
   else if (storage === 'replicated') await probeServer(host, view, memory);
-  if (!isPath(storage)) await releaseAtShutdown(host, view.self.name, [minorOf(0), minorOf(1)], isAttended);
+  if (isPath(storage)) return;
+  await releaseAtShutdown(host, service, {
+    folder: sharedFolder,
+    port: nfsPort,
+    probe: `${probeFolder}/${view.self.name}`,
+    minors: [minorOf(0), minorOf(1)],
+    waitsForFailover: !isAttended,
+  });
 }
 
 /** A client would keep asking a server with an older kernel for what only the previous one could do, and give programs I/O errors. */

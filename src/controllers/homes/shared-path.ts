@@ -3,10 +3,10 @@
 import { randomUUID } from 'node:crypto';
 import type { Host } from '../../host/host.ts';
 import { homeAnswerTimeoutMs } from '../../host/limits.ts';
-import { entriesAt } from '../../host/owners.ts';
+import { entriesAt, rootFolderProblem } from '../../host/owners.ts';
 import { isHere } from '../../model/drains.ts';
 import { sharedMark } from '../../model/home.ts';
-import { problemText } from '../../model/problems/catalogue.ts';
+import { problemText, sentenceOf } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
@@ -15,17 +15,11 @@ const options = { timeoutMs: homeAnswerTimeoutMs };
 
 /** Says why this member must not use `path`; undefined if it may. @param mark a file that root must have created in it */
 export async function pathProblem(host: Host, path: string, mark?: string): Promise<string | undefined> {
-  const folders = path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/') || '/');
-  const entries = await entriesAt(host, [...folders, ...(mark ? [`${path}/${mark}`] : [])]);
-  for (const folder of folders) {
-    const entry = entries.get(folder);
-    if (!entry) return problemText('path-missing', { path: folder });
-    if (entry.isLink) return problemText('path-is-link', { path: folder });
-    if (entry.uid !== 0 || (entry.mode & 0o022) !== 0) return problemText('path-open', { path: folder });
-  }
-  return mark && entries.get(`${path}/${mark}`)?.uid !== 0
-    ? problemText('path-not-shared', { path })
-    : undefined;
+  const problem = await rootFolderProblem(host, path);
+  if (problem) return sentenceOf(problem);
+  if (!mark) return undefined;
+  const [entry] = (await entriesAt(host, [`${path}/${mark}`])).values();
+  return entry?.uid === 0 ? undefined : problemText('path-not-shared', { path });
 }
 
 /** Says why the members that are online do not share `path`; undefined if they do. @param isDryRun whether to leave no mark */

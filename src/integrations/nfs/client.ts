@@ -21,16 +21,19 @@ const options = [
 /** A lab's own server. Without a version, mount.nfs(8) negotiates the highest that it has. */
 export const exportAt = (what: string): Mountable => ({ what, type: 'nfs', options });
 
-export const replicatedExport: Mountable = {
+/** The server that the firewall has behind this port of the fixed address. */
+export const exportAtPort = (port: number): Mountable => ({
   what: `${serviceIp}:/`,
   type: 'nfs',
   // The client tries to connect at least every 5 s * (2 + 1), which is within a new server's grace period.
-  options: [...options, 'vers=4.2', `port=${nfsPort}`, 'timeo=50', 'retrans=2'],
-};
+  options: [...options, 'vers=4.2', `port=${port}`, 'timeo=50', 'retrans=2'],
+});
+
+export const replicatedExport = exportAtPort(nfsPort);
 
 const identifierFile = '/sys/fs/nfs/net/nfs_client/identifier';
 
-/** Call this before mounting {@link replicatedExport}. @throws ServiceError */
+/** Call this before mounting {@link exportAtPort}. @throws ServiceError */
 export async function prepareClient(host: Host, memberId: string): Promise<void> {
   // With an address of the machine itself, no request leaves it while the firewall's rule is missing.
   if (!host.interfaceWith(serviceIp))
@@ -48,16 +51,16 @@ export async function removeServiceIp(host: Host): Promise<void> {
 }
 
 /** A connection keeps the translation with which it began. Ends those that do not go from `ownIp` to `serverIp`. @throws ServiceError */
-export async function followServer(host: Host, ownIp: string, serverIp: string): Promise<void> {
+export async function followServer(host: Host, ownIp: string, serverIp: string, port: number): Promise<void> {
   if (!host.interfaceWith(serviceIp)) return;
-  const filter = ['--proto=tcp', `--orig-dst=${serviceIp}`, `--dport=${nfsPort}`];
+  const filter = ['--proto=tcp', `--orig-dst=${serviceIp}`, `--dport=${port}`];
   const connections = (await runChecked(host, 'conntrack', ['--dump', ...filter]))
     .split('\n')
     .filter(Boolean);
   if (connections.every(line => line.includes(` src=${serverIp} dst=${ownIp} `))) return;
   await runChecked(host, 'conntrack', ['--delete', ...filter]);
   // This only spares TCP's wait for its next retransmission, and not every kernel can do it.
-  await host.run('ss', ['--tcp', '--kill', 'dst', `${serviceIp}:${nfsPort}`], {
+  await host.run('ss', ['--tcp', '--kill', 'dst', `${serviceIp}:${port}`], {
     timeoutMs: commandTimeoutMs,
   });
 }

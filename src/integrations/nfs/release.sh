@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs beside a shutdown, until its very end. A program that has data for a missing NFS server survives SIGKILL, and so does nfsd on a
 # suspended DRBD device. Each would hold the shutdown for minutes, or for ever. Only writes that were never confirmed are given up.
-: "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}" "${is_attended:?}" "${port:?}"
+: "${folder:?}" "${probe?}" "${answered:?}" "${device:?}" "${minors?}" "${mute:?}" "${waits_for_failover:?}" "${port:?}"
 
 is_mounted() { grep -qs " $folder nfs" /proc/1/mounts; }
 
@@ -16,11 +16,15 @@ give_up() {
   done
 }
 
-# Starts a write, which creates $answered when it has ended.
+# Starts a request, which creates $answered when it has ended.
 ask() {
   rm -f "$answered"
   {
-    dd if=/dev/zero of="$probe" bs=1 count=1 oflag=nofollow,nonblock conv=fsync,notrunc
+    if [ -n "$probe" ]; then
+      dd if=/dev/zero of="$probe" bs=1 count=1 oflag=nofollow,nonblock conv=fsync,notrunc
+    else
+      stat --file-system "$folder" >/dev/null
+    fi
     : >"$answered"
   } 2>/dev/null &
 }
@@ -39,7 +43,7 @@ free_disks() {
 # A server that is only slow still acknowledges our packets. The last number of the timer counts the retransmissions (ss(8)).
 has_link() { ss -Htno state established "( dport = :$port or dport = :2049 )" | grep -Eqv 'timer:\(on,[^,]*,([3-9]|[0-9]{2})\)'; }
 
-# Somebody sits at the machine, so do not wait for a server that is plainly gone.
+# Does not wait for a server that is plainly gone.
 hurry() {
   strikes=0
   for _ in 1 2 3 4 5; do
@@ -56,8 +60,8 @@ hurry() {
 
 # systemd has stopped the network, and now waits for the last programs.
 trap 'give_up; exit 0' TERM
-# Elsewhere, wait for a failover, which has ended after 90 s.
-if $is_attended; then hurry; else sleep 75; fi
+# A failover has ended after 90 s.
+if $waits_for_failover; then sleep 75; else hurry; fi
 for _ in $(seq 100); do
   ask
   sleep 15

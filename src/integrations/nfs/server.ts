@@ -6,10 +6,11 @@ import { evictUsers } from '../../host/port-holders.ts';
 import { codeOf } from '../../host/read-file.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
-import { controlPlane, keepUnits, systemctl } from '../../host/systemd.ts';
+import { controlPlane, keepUnits, runningAmong, systemctl } from '../../host/systemd.ts';
 import { nfsPort, serviceIp } from '../../model/home.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
+import { hasFolderServers } from './folder-server.ts';
 
 /** Only root can enter this folder. */
 export const runFolder = '/run/clusteros-home';
@@ -120,15 +121,14 @@ export async function hasOwnExports(host: Host): Promise<boolean> {
   );
 }
 
-/** Starts no program. systemd has a link for each unit that runs. */
-async function runningAmong(host: Host, names: readonly string[]): Promise<readonly string[]> {
-  const links = await host.listFolder('/run/systemd/units');
-  return names.filter(name => links.includes(`invocation:${name}`));
+/** The kernel counts the threads of all servers together. So beside those of data folders, only the port tells. */
+async function hasThreads(host: Host): Promise<boolean> {
+  if (!/^th [1-9]/m.test(await textOrEmpty(host, '/proc/net/rpc/nfsd'))) return false;
+  if (!(await hasFolderServers(host))) return true;
+  return (await runChecked(host, 'ss', ['-Hltn', `sport = :${nfsPort}`])) !== '';
 }
 
-const hasThreads = async (host: Host) => /^th [1-9]/m.test(await textOrEmpty(host, '/proc/net/rpc/nfsd'));
-
-/** Whether all parts of the server run. Starts no program, and never waits for the volume. */
+/** Whether all parts of the server run. Never waits for the volume. */
 export async function isExporting(host: Host): Promise<boolean> {
   const services = units.filter(name => name.endsWith('.service'));
   return (await runningAmong(host, services)).length === services.length && (await hasThreads(host));

@@ -28,7 +28,7 @@ export interface Policy {
   readonly kubernetes?: KubernetesPolicy;
   /** The bridges of Docker's networks on this machine, besides docker0. */
   readonly containerBridges?: readonly string[];
-  /** Absent unless the cluster has a replicated storage. */
+  /** Absent unless the cluster has a replicated storage, or a data folder on a member. */
   readonly storage?: StoragePolicy;
 }
 
@@ -68,10 +68,9 @@ export function rulesetText(policy: Policy): string {
     '  }',
     ...chain('output', 'filter hook output priority filter', outputRules(policy)),
     ...(policy.kubernetes ? kubernetesChains(policy, policy.kubernetes) : []).flatMap(each => chain(...each)),
-    ...(policy.storage
-      ? storageChains(policy.storage, policy.hasTailnet ? policy.device : undefined)
-      : []
-    ).flatMap(each => chain(...each)),
+    ...(policy.storage ? storageChains(policy.storage, policy.device, policy.hasTailnet) : []).flatMap(each =>
+      chain(...each),
+    ),
     '}\n',
   ].join('\n');
 }

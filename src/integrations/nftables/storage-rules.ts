@@ -1,4 +1,4 @@
-// The rules for the replicated shared folders. NFS believes the UID in a request, and DRBD believes everything, so only the kernel of a member
+// The rules for the replicated shared folders and the data folders. NFS believes the UID in a request, and DRBD believes everything, so only the kernel of a member
 // may reach them. The receiver checks the sender's address and that its port is privileged, and the sender lets nobody else use those.
 // No rule relies on the kernel to keep users from low ports, because a lab may lower net.ipv4.ip_unprivileged_port_start. Pure.
 import { nfsPort, replicationPorts, serviceIp, storagePorts } from '../../model/home.ts';
@@ -11,7 +11,18 @@ export interface StoragePolicy {
   readonly members: readonly string[];
   /** Those of them that may connect, because their own firewall works. */
   readonly admitted: readonly string[];
+  /** The data folders on members. `serverIp` is undefined while the machine is no member. */
+  readonly folders: readonly { readonly port: number; readonly serverIp: string | undefined }[];
+  /** Set if this machine forwards what arrives on the cluster's interface only for the sake of its data folders. */
+  readonly isNoRouter: boolean;
 }
+
+/** The port of a data folder follows this in the name of the link to its server. */
+export const linkPrefix = 'clusteros';
+const links = `"${linkPrefix}*"`;
+/** The address of a data folder's server, at the other end of that link. It never appears on a network. */
+export const folderServerIp = (port: number) => `169.254.21.${port % 100}`;
+const folderServers = '169.254.21.0/24';
 
 export const storageInputChain = 'storage_input';
 
@@ -19,12 +30,18 @@ export type Chain = readonly [name: string, kind: string, rules: readonly string
 
 const setOf = (values: readonly (string | number)[]) => `{ ${[...new Set(values)].sort().join(', ')} }`;
 
-/** @param tunnel the interface of the tailnet, if there is one */
+/**
+ * @param device the interface with this member's address; undefined if it is unknown
+ * @param hasTailnet whether that is the interface of a tailnet
+ */
 export function storageChains(
-  { ownIp, serverIp, members, admitted }: StoragePolicy,
-  tunnel: string | undefined,
+  policy: StoragePolicy,
+  device: string | undefined,
+  hasTailnet: boolean,
 ): readonly Chain[] {
-  const ports = setOf(storagePorts);
+  const { ownIp, serverIp, members, admitted, folders } = policy;
+  const tunnel = hasTailnet ? device : undefined;
+  const ports = setOf([...storagePorts, ...folders.map(({ port }) => port)]);
   const toMember = `ip daddr ${setOf([ownIp, ...members])}`;
   const toStorage = `${toMember} tcp dport ${ports}`;
   const toCopy = `${toMember} tcp dport ${setOf(replicationPorts)}`;
@@ -42,6 +59,9 @@ export function storageChains(
     // Only the handshake has the listener's owner. The connection belongs to the user whom the thread of nfsd has served last.
     `tcp sport ${nfsPort} meta skuid 0 accept`,
     `tcp sport ${nfsPort} tcp flags & syn == syn drop`,
+    // No program of this machine answers for a data folder, or talks to its server.
+    ...folders.map(({ port }) => `tcp sport ${port} tcp flags & (syn | ack) == syn | ack drop`),
+    `ip daddr ${folderServers} meta l4proto != icmp drop`,
     `${toStorage} meta skuid != 0 reject with tcp reset`,
     // DRBD's own sockets have no owner. A program of root, such as tailscaled, may connect on behalf of a user.
     `${toCopy} meta skuid 0 reject with tcp reset`,
@@ -53,7 +73,9 @@ export function storageChains(
     // DRBD does not choose a privileged port itself.
     `${toCopy} snat ip to ${ownIp}:665-1023`,
   ];
-  const server = serverIp ? [`ip daddr ${serviceIp} tcp dport ${nfsPort} dnat ip to ${serverIp}`] : [];
+  const servers = [{ port: nfsPort, serverIp }, ...folders].flatMap(each =>
+    each.serverIp ? `ip daddr ${serviceIp} tcp dport ${each.port} dnat ip to ${each.serverIp}` : [],
+  );
   return [
     [storageInputChain, 'filter hook input priority filter', input],
     ['storage_output', 'filter hook output priority filter', output],
@@ -65,7 +87,41 @@ export function storageChains(
       'filter hook postrouting priority filter',
       devices ? [`${toStorage} oifname != ${devices} drop`] : [],
     ],
-    ['storage_server', 'nat hook output priority -101', server],
+    ['storage_server', 'nat hook output priority -101', servers],
     ['storage_source', 'nat hook postrouting priority 99', sources],
+    ...folderChains(policy, device),
+  ];
+}
+
+/** Leads the members' requests to the servers of this machine's data folders, and nothing else. */
+function folderChains(
+  { ownIp, admitted, folders, isNoRouter }: StoragePolicy,
+  device: string | undefined,
+): readonly Chain[] {
+  const own = folders.filter(({ serverIp }) => serverIp === ownIp).map(({ port }) => port);
+  const others = admitted.filter(ip => ip !== ownIp);
+  const isServing = device !== undefined && own.length > 0 && others.length > 0;
+  const whileServing = (...rules: readonly string[]) => (isServing ? rules : []);
+  const fromMember = `iifname "${device}" ip saddr ${setOf(others)} tcp sport < 1024`;
+  const entries = own.map(
+    port => `${fromMember} ip daddr ${ownIp} tcp dport ${port} dnat ip to ${folderServerIp(port)}:2049`,
+  );
+  const forward = [
+    ...whileServing(
+      `${fromMember} oifname ${links} ct original ip daddr ${ownIp} ct original proto-dst ${setOf(own)} accept`,
+      `oifname ${links} ip protocol icmp ct state related accept`,
+      // While tailscaled is down, the default route would take the files into the LAN.
+      `iifname ${links} oifname "${device}" ct direction reply accept`,
+    ),
+    `iifname ${links} drop`,
+    // While a server is down, the default route would take its requests into the LAN.
+    `ip daddr ${folderServers} drop`,
+    ...(isNoRouter && device !== undefined ? [`meta nfproto ipv4 iifname "${device}" drop`] : []),
+  ];
+  return [
+    ['data_entry', 'nat hook prerouting priority -101', whileServing(...entries)],
+    ['data_forward', 'filter hook forward priority filter', forward],
+    // The server admits only this address, and so needs no list of the members. A low port stays a low one.
+    ['data_source', 'nat hook postrouting priority 99', [`oifname ${links} snat ip to ${serviceIp}`]],
   ];
 }

@@ -44,6 +44,12 @@ const nft = (host: Host, args: readonly string[], input = '') =>
 export const guardsStorage = async (host: Host): Promise<boolean> =>
   await succeeds(host, 'nft', ['list', 'chain', table, storageInputChain], { timeoutMs: commandTimeoutMs });
 
+/** Whether the kernel has the rules for the data folder at this port. */
+export async function guardsPort(host: Host, port: number): Promise<boolean> {
+  const { stdout } = await nft(host, ['--numeric', 'list', 'chain', table, storageInputChain]);
+  return new RegExp(`dport \\{[^}]* ${port}\\b`).test(stdout);
+}
+
 export class Table {
   /** The script that was last loaded, and the table as the kernel listed it afterwards. */
   #loaded = { script: '', listing: '' };

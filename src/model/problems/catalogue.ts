@@ -3,6 +3,7 @@
 import { oneLine } from '../one-line.ts';
 import { backup } from './backup.ts';
 import { cluster } from './cluster.ts';
+import { data } from './data.ts';
 import { type Arguments, type ArgumentsOf, type Entry, render } from './entry.ts';
 import { gpus } from './gpus.ts';
 import { health } from './health.ts';
@@ -26,6 +27,7 @@ export const sections = {
   SLURM: slurm,
   'Shared folders': home,
   'Copies of the shared folders': storage,
+  'Data folders': data,
   k3s,
   Kubernetes: kubernetes,
   'Health checks': health,
@@ -44,6 +46,7 @@ const declared = {
   ...slurm,
   ...home,
   ...storage,
+  ...data,
   ...k3s,
   ...kubernetes,
   ...health,

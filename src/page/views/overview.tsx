@@ -8,6 +8,7 @@ import { Chart } from '../chart.tsx';
 import { linkTo, type Me, useAnswer } from '../data.ts';
 import { Advice, Choice, Problem, State } from '../parts.tsx';
 import { sum, toneOf } from '../texts.ts';
+import { DataFolders } from './data.tsx';
 import { Lab, modelText } from './lab.tsx';
 import { OwnWork, Stranger } from './own-work.tsx';
 
@@ -168,6 +169,7 @@ export function Summary({
       <Free {...overview} />
       <Lab members={members} account={me.account} />
       {isHealthy && <Health {...overview} />}
+      <DataFolders folders={overview.dataFolders} />
       <Plots isWeek={query.get('period') === 'week'} members={members} />
     </>
   );

@@ -2,7 +2,7 @@
 # Starts a command in a container, as the user. Usage: container-OPTION=VALUE... -- COMMAND (see src/jobs/spank.c)
 # Every task pays for this script, so it starts a program of ours only if the image is not here yet. Its variables start with _,
 # because they would replace those of the job.
-: "${_job_program:?}" "${_scratch:?}" "${_scratch_ready:?}" "${_images:?}" "${_shared:?}" "${_projects:?}" "${_spool:?}"
+: "${_job_program:?}" "${_scratch:?}" "${_scratch_ready:?}" "${_images:?}" "${_shared:?}" "${_projects:?}" "${_data:?}" "${_spool:?}"
 [[ $1 == container-* ]] || exit 2
 _verb=exec _flags=(--no-eval) _name='' _alias='' _workdir='' _root=() _overlay=() _has_home=true
 for (( ; $# > 0; )); do
@@ -65,7 +65,7 @@ else
 fi
 [ -z "$_workdir" ] || _flags+=(--cwd "$_workdir")
 # The spool folder has the batch script, and the sockets of MPI.
-for _folder in "${_folders[@]}" "$_spool"; do [ ! -d "$_folder" ] || _flags+=(--bind "$_folder"); done
+for _folder in "${_folders[@]}" "$_data" "$_spool"; do [ ! -d "$_folder" ] || _flags+=(--bind "$_folder"); done
 # Apptainer insists on this file, which a minimal system lacks.
 [ -e /etc/localtime ] || _flags+=(--no-mount /etc/localtime)
 [ -z "$CUDA_VISIBLE_DEVICES" ] || _flags+=(--nv)

@@ -6,7 +6,7 @@ import type { Host } from '../../../host/host.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { untraceable } from '../../../host/untraceable.ts';
 import { jobCommands, jobProgram } from '../../../model/containers.ts';
-import { modulesFolder, projectsFolder, sharedFolder } from '../../../model/folders.ts';
+import { dataFolder, modulesFolder, projectsFolder, sharedFolder } from '../../../model/folders.ts';
 import {
   imagesName,
   loginTmpName,
@@ -175,6 +175,7 @@ const containerScript = withVariables(
     _images: imagesName,
     _shared: sharedFolder,
     _projects: projectsFolder,
+    _data: dataFolder,
     _spool: folders.spool,
   },
   confMark,

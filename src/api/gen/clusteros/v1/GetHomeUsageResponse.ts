@@ -1,6 +1,7 @@
 // Original file: proto/clusteros/v1/home.proto
 
 import type { HomeFolder as _clusteros_v1_HomeFolder, HomeFolder__Output as _clusteros_v1_HomeFolder__Output } from '../../clusteros/v1/HomeFolder.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from '../../clusteros/v1/DataFolder.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetHomeUsageResponse {
@@ -8,6 +9,8 @@ export interface GetHomeUsageResponse {
   'freeBytes'?: (number | string | Long);
   'folders'?: readonly (_clusteros_v1_HomeFolder)[];
   'growthBytes'?: (number | string | Long);
+  'dataFolders'?: readonly (_clusteros_v1_DataFolder)[];
+  'problem'?: (string);
 }
 
 export interface GetHomeUsageResponse__Output {
@@ -15,4 +18,6 @@ export interface GetHomeUsageResponse__Output {
   'freeBytes': (number);
   'folders': (_clusteros_v1_HomeFolder__Output)[];
   'growthBytes': (number);
+  'dataFolders': (_clusteros_v1_DataFolder__Output)[];
+  'problem': (string);
 }

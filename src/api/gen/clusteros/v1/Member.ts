@@ -40,6 +40,7 @@ export interface Member {
   'facts'?: (_clusteros_v1_Facts | null);
   'supportEnds'?: readonly (_clusteros_v1_SupportEnd)[];
   'newerSources'?: readonly (_clusteros_v1_NewerSource)[];
+  'dataFolders'?: readonly (string)[];
 }
 
 export interface Member__Output {
@@ -73,4 +74,5 @@ export interface Member__Output {
   'facts': (_clusteros_v1_Facts__Output | null);
   'supportEnds': (_clusteros_v1_SupportEnd__Output)[];
   'newerSources': (_clusteros_v1_NewerSource__Output)[];
+  'dataFolders': (string)[];
 }

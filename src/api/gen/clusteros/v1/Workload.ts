@@ -5,6 +5,7 @@ import type { NodeUse as _clusteros_v1_NodeUse, NodeUse__Output as _clusteros_v1
 import type { JobCount as _clusteros_v1_JobCount, JobCount__Output as _clusteros_v1_JobCount__Output } from '../../clusteros/v1/JobCount.ts';
 import type { Pod as _clusteros_v1_Pod, Pod__Output as _clusteros_v1_Pod__Output } from '../../clusteros/v1/Pod.ts';
 import type { ServiceAddresses as _clusteros_v1_ServiceAddresses, ServiceAddresses__Output as _clusteros_v1_ServiceAddresses__Output } from '../../clusteros/v1/ServiceAddresses.ts';
+import type { DataFolder as _clusteros_v1_DataFolder, DataFolder__Output as _clusteros_v1_DataFolder__Output } from '../../clusteros/v1/DataFolder.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Workload {
@@ -16,6 +17,7 @@ export interface Workload {
   'isShortened'?: (boolean);
   'pods'?: readonly (_clusteros_v1_Pod)[];
   'podServices'?: readonly (_clusteros_v1_ServiceAddresses)[];
+  'dataFolders'?: readonly (_clusteros_v1_DataFolder)[];
 }
 
 export interface Workload__Output {
@@ -27,4 +29,5 @@ export interface Workload__Output {
   'isShortened': (boolean);
   'pods': (_clusteros_v1_Pod__Output)[];
   'podServices': (_clusteros_v1_ServiceAddresses__Output)[];
+  'dataFolders': (_clusteros_v1_DataFolder__Output)[];
 }
