@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { dataFolder } from './folders.ts';
 import { remembered } from './remembered.ts';
+import { faultOf } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
 import { statusIn } from './statuses.ts';
 import type { ClusterView, ViewNode } from './view.ts';
@@ -100,6 +101,10 @@ export const memberOf = ({ nodes }: ClusterView, each: MemberFolder): ViewNode |
 /** Whether the member has last reported that it serves the folder. */
 export const serves = ({ reports }: ViewNode, { served }: MemberFolder): boolean =>
   reports.some(report => statusIn(report, 'data').servedPorts?.includes(served.port));
+
+/** Whether a data folder does not work on this member. */
+export const missesData = (node: ViewNode | undefined): boolean =>
+  node?.reports.some(each => each.service === service && faultOf(each) !== undefined) === true;
 
 /**
  * The next free port. They are given out in turn, because a member that has missed a change would otherwise find another folder behind its

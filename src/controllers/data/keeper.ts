@@ -58,6 +58,9 @@ export function outageOf(view: ClusterView, folder: DataFolder): Problem | undef
     : newProblem('data-unserved', { path: about.path, member: member.name });
 }
 
+/** mount.nfs(8) names the place of a trial, which means nothing to an operator. */
+export const withoutMountPoint = (message: string) => message.replace(/ on \/run\/\S+$/, '');
+
 const releaseNameOf = ({ name }: Definition) => `data-${name}`;
 
 /** Takes a folder away from this member, also if it is in use. No file changes. @throws ServiceError */
@@ -143,7 +146,9 @@ export class FolderKeeper {
       return;
     }
     const isSilent = /^timeout|timed out|refused|No route|unreachable/m.test(output);
-    const problem = isSilent ? silence(folder) : unusable(folder, output.split('\n').at(-1) ?? '');
+    const problem = isSilent
+      ? silence(folder)
+      : unusable(folder, withoutMountPoint(output.split('\n').at(-1) ?? ''));
     this.#failure = { error: new ServiceError(problem), count: (this.#failure?.count ?? 0) + 1 };
     throw this.#failure.error;
   }

@@ -11,6 +11,7 @@ import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../model/service-error.ts';
 import type { Mountable } from '../../model/tasks.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
+import { withoutMountPoint } from './keeper.ts';
 import { needPrograms } from './programs.ts';
 import { checkSource, remarksOn } from './source.ts';
 
@@ -35,7 +36,9 @@ export function dataRequests(): RequestHandlers {
         return contents;
       };
       const inspect = isOwn ? inspectOwn : inspectNas;
-      return await inspect(host, source, count).catch(error => ({ refused: messageOf(error) }));
+      return await inspect(host, source, count).catch(error => ({
+        refused: withoutMountPoint(messageOf(error)),
+      }));
     },
     async 'data.users'(host, folder) {
       const path = pathOf(folder);

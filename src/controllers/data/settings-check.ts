@@ -66,8 +66,8 @@ export const settingsValidator = ({ counterparts }: Pick<Context, 'counterparts'
       });
       changes.push(
         `add ${pathOf(folder)} from ${source}, ${accessOf(folder)}`,
-        ...found.lines.map(line => `  ${oneLine(line)}`),
-        '  it has only this copy, and is in no backup',
+        ...found.lines.map(line => `- ${oneLine(line)}`),
+        '- it has only this copy, and is in no backup',
       );
       disruptions.push(`open ${source} to the users of all members, as far as the modes of its files allow`);
     }

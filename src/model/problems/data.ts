@@ -6,7 +6,7 @@ export const data = {
   'data-member-off': {
     severity: 'error',
     text: 'programs that use {path} wait while {member} is off',
-    fix: 'if its files are lost, run "clusterctl home data remove {name}"',
+    fix: 'if the files of {path} are lost, run "clusterctl home data remove {name}"',
     state: 'away',
     subject: '{path}',
     keepsFix: true,
@@ -30,7 +30,7 @@ export const data = {
   'data-disk-missing': {
     severity: 'error',
     text: 'programs that use {path} wait, because its disk is not mounted at {mountPoint}',
-    fix: 'mount it there. If the disk was replaced, run "clusterctl home data remove {name}", and add the folder again',
+    fix: 'mount the disk of {path} at {mountPoint}. If it was replaced, run "clusterctl home data remove {name}", and add the folder again',
     state: 'away',
     subject: '{path}',
   },
@@ -43,7 +43,7 @@ export const data = {
   'data-silent': {
     severity: 'error',
     text: 'programs that use {path} wait, because {source} does not respond',
-    fix: 'check that machine, its disk and its firewall',
+    fix: 'check the machine, the disk and the firewall of {source}',
     state: 'away',
     subject: '{path}',
     afterMs: retryMs,
@@ -65,7 +65,7 @@ export const data = {
   },
   'data-system-folder': {
     severity: 'refusal',
-    text: '{path} overlaps with {other}, which belongs to the system',
+    text: '{path} would share files of the system ({other})',
     fix: 'choose a folder that has only data',
   },
   'data-has-home': {

@@ -1,6 +1,7 @@
 // The role `worker`: keeps slurmd running, repairs its jobs, and says when a drained node has none left.
 import { dirname } from 'node:path';
 import type { Host } from '../../../host/host.ts';
+import { missesData } from '../../../model/data.ts';
 import { rebootsIn } from '../../../model/operations.ts';
 import { newProblem, problemText } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
@@ -112,7 +113,7 @@ function repairsWith(foreignDrain: ForeignDrain): readonly MaintenanceStep[] {
     {
       what: 'the node gets no jobs',
       warns: 'slurm-upkeep',
-      run: (host, view) => stuckSteps.end(host, foreignDrain.node, view.nowMs),
+      run: (host, view) => stuckSteps.end(host, foreignDrain.node, view.nowMs, missesData(ownNode(view))),
     },
     {
       what: 'cannot requeue the jobs that have lost their locks',
