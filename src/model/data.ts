@@ -51,12 +51,14 @@ export const dataShape = z.strictObject({
 
 export const storedDataShape = z.strictObject({
   folders: z.array(storedFolder).max(foldersMax).default([]),
+  /** The names of the folders that the last change has added. It is in effect once these work, whatever the others do. */
+  added: z.array(folder.shape.name).max(foldersMax).default([]),
   /** The port that was given out last. */
   lastPort: port.default(dataPorts.last),
 });
 export type DataSettings = z.infer<typeof storedDataShape>;
 
-export const noData: DataSettings = { folders: [], lastPort: dataPorts.last };
+export const noData: DataSettings = { folders: [], added: [], lastPort: dataPorts.last };
 
 /** The settings in `value`, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): DataSettings | { readonly refused: string } {

@@ -9,7 +9,15 @@ import { exportAt, exportAtPort, prepareClient } from '../../integrations/nfs/cl
 import { dataRunFolder } from '../../integrations/nfs/folder-server.ts';
 import { forgetRelease, releaseAtShutdown } from '../../integrations/nfs/shutdown.ts';
 import { guardsPort } from '../../integrations/nftables/table.ts';
-import { type DataFolder, isOfMember, memberOf, pathOf, serves, sourceOf } from '../../model/data.ts';
+import {
+  type DataFolder,
+  isOfMember,
+  memberOf,
+  pathOf,
+  serves,
+  settingsIn,
+  sourceOf,
+} from '../../model/data.ts';
 import { isHere } from '../../model/drains.ts';
 import { newProblem, type Problem } from '../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../model/service-error.ts';
@@ -30,8 +38,8 @@ const quietFailures = 3;
 
 export interface Outcome {
   readonly problem?: Problem;
-  /** `coming` until the folder has worked here, or has failed for a reason that waiting does not change. */
-  readonly stage: 'working' | 'coming' | 'failed' | 'has-worked';
+  /** A new folder is `coming` until it has worked here, or has `failed` for a reason that waiting does not change. */
+  readonly stage: 'working' | 'coming' | 'failed' | 'away';
   /** Set while this member serves the folder. */
   readonly servedPort?: number;
 }
@@ -108,7 +116,8 @@ export class FolderKeeper {
       const problem = problemOf(folder, error);
       const isEarly = (this.#failure?.count ?? quietFailures) < quietFailures && isOfMember(folder);
       const isComing = error instanceof Waiting || problem.code === 'data-unserved' || isEarly;
-      if (this.#hasWorked) return { stage: 'has-worked', problem };
+      const isNew = !this.#hasWorked && settingsIn(view)?.added.includes(folder.name);
+      if (!isNew) return { stage: 'away', problem };
       return { stage: isComing ? 'coming' : 'failed', problem };
     }
   }

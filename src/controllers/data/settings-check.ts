@@ -71,7 +71,8 @@ export const settingsValidator = ({ counterparts }: Pick<Context, 'counterparts'
       );
       disruptions.push(`open ${source} to the users of all members, as far as the modes of its files allow`);
     }
-    return { settings: { folders, lastPort }, changes, disruptions };
+    const added = folders.filter(each => !before.folders.includes(each)).map(({ name }) => name);
+    return { settings: { folders, added, lastPort }, changes, disruptions };
   },
 });
 
