@@ -56,9 +56,9 @@ soak: node_modules/.installed
 
 # Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 50 minutes;
 # ONLY=jobs, commands, sizes or peers runs one part. Needs root, etcd-server, etcd-client and serf. ONLY=home measures the shared folders
-# beside plain NFS.
+# beside plain NFS, and ONLY=data a data folder.
 bench: node_modules/.installed
-	@$(NODE) $(if $(filter home,$(ONLY)),bench/home.ts,bench/cluster/run.ts)
+	@$(NODE) $(if $(filter home data,$(ONLY)),bench/$(ONLY).ts,bench/cluster/run.ts)
 
 # Build the Debian packages in dist/. ARCH=arm64 and VERSION=1.2.3 select the architecture and version; RELEASE=1 makes smaller packages and
 # takes a minute longer.

@@ -17,6 +17,8 @@ import { mtuBytes } from '../test/harness/lab/limits.ts';
 import { groundWire } from '../test/harness/lab/network.ts';
 import { installPackages } from '../test/harness/lab/requirements.ts';
 import { RoutedTailnet } from './testbed/routed-tailnet.ts';
+import { median } from './testbed/samples.ts';
+import { spread } from './testbed/seconds.ts';
 
 const runs = Number(process.env.RUNS ?? 3);
 const newFiles = 500;
@@ -60,10 +62,6 @@ ${calls}; echo $EPOCHREALTIME; { ${work}; } >/dev/null; echo $EPOCHREALTIME; ${c
   const [before = 0, start = 0, end = 0, after = 0] = (await atHome(client, script)).split('\n').map(Number);
   return { seconds: end - start, requests: after - before };
 }
-
-const median = (values: readonly number[]) => values.toSorted((x, y) => x - y)[values.length >> 1] ?? 0;
-const spread = (values: readonly number[]) =>
-  `${median(values).toPrecision(3)} s (${Math.min(...values).toPrecision(3)} to ${Math.max(...values).toPrecision(3)})`;
 
 /** The fields of /sys/block/DEVICE/stat (Documentation/block/stat.rst in Linux). */
 const [writesField, flushesField] = [5, 16];

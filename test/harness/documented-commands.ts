@@ -58,6 +58,13 @@ export const runBy = {
   'faults/home/one-machine.test.ts': ['clusterctl home set replicated'],
   'faults/home/restores.test.ts': ['Back up the home folders', 'Restore files'],
   'faults/home/failover.test.ts': ['When a copy is lost'],
+  'faults/home/data.test.ts': [
+    'clusterctl home data add images atlas:/mnt/raid',
+    'clusterctl home data list',
+    'clusterctl home data remove images',
+    'clusterctl project set vision --public',
+  ],
+  'faults/home/nas.test.ts': ['clusterctl home data add scans nas:/scans --read-only'],
   'faults/home/damage.test.ts': ['Repair the file system'],
   'faults/home/disks.test.ts': ['Compare the copies'],
   'faults/home/storage.test.ts': [
@@ -213,6 +220,7 @@ export const notRun: Readonly<Record<string, string>> = {
     'the lab hosts have these packages already',
   'git status': 'names a workload of a benchmark',
   'git commit': 'names a workload of a benchmark',
+  'make bench ONLY=data': 'names the benchmark that produced a figure',
   'make bench ONLY=home': 'names the benchmark that produced a table',
 };
 

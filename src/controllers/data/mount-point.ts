@@ -83,7 +83,10 @@ export class MountPoint {
       await host.run('systemctl', ['kill', '--signal=USR1', this.#gate], { timeoutMs: commandTimeoutMs });
       return false;
     });
-    if (!isOpen) throw unexpected(`it was not mounted: see "journalctl -u '${this.#mount}'"`);
+    if (!isOpen)
+      throw new ServiceError(
+        newProblem('data-unit-failed', { what: 'it was not mounted', unit: this.#mount }),
+      );
   }
 
   /** Programs keep the files that they have open, and all others wait. @param isForced fails the waiting requests @throws ServiceError */

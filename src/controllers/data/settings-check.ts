@@ -13,6 +13,7 @@ import { isHere } from '../../model/drains.ts';
 import { surveyTimeoutS } from '../../model/file-plan.ts';
 import { isIpv4 } from '../../model/home.ts';
 import { oneLine } from '../../model/one-line.ts';
+import { problemText } from '../../model/problems/catalogue.ts';
 import { listed } from '../../model/text.ts';
 import { noUsers, settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -88,12 +89,12 @@ async function examine(
   const { machine } = sourceOf({ source });
   const member = view.nodes.find(({ name }) => name === machine);
   const asked = member ?? view.nodes.find(({ id }) => id === view.self.id);
-  if (!asked || !isHere(asked)) return { refused: `${machine} is offline: switch it on, and try again` };
+  if (!asked || !isHere(asked)) return { refused: problemText('data-no-answer', { machine }) };
   if (member && !isIpv4(member.ip))
     return { refused: `${machine} needs an IPv4 address as "bind" in node.yaml` };
   const request = { source, isOwn: member !== undefined, isRecent: !isDryRun };
   const answer = await counterparts.ask(asked, 'data.inspect', request, 1000 * surveyTimeoutS.request);
-  if (!answer) return { refused: `${asked.name} has not answered: try again` };
+  if (!answer) return { refused: problemText('data-no-answer', { machine: asked.name }) };
   if ('refused' in answer) {
     const where = member
       ? `on ${machine},`

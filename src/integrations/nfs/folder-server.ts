@@ -6,7 +6,8 @@ import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { controlPlane, keepUnits, runningAmong, runUnconfined, systemctl } from '../../host/systemd.ts';
 import { serviceIp } from '../../model/home.ts';
-import { unexpected } from '../../model/service-error.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
+import { ServiceError } from '../../model/service-error.ts';
 import { folderServerIp, linkPrefix } from '../nftables/storage-rules.ts';
 
 /** Only root can enter this folder. */
@@ -84,7 +85,9 @@ export async function startFolderServer(host: Host, wanted: Export): Promise<voi
   await keepFiles(host, { [scriptFileOf(port)]: withVariables(script, variables) });
   await keepUnits(host, { [unitFileOf(port)]: unitText(wanted) });
   await systemctl(host, 'restart', unitOf(port)).catch(() => {
-    throw unexpected(`its NFS server does not start: see "journalctl -u ${unitOf(port)}"`);
+    throw new ServiceError(
+      newProblem('data-unit-failed', { what: 'its NFS server does not start', unit: unitOf(port) }),
+    );
   });
 }
 

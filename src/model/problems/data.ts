@@ -58,6 +58,12 @@ export const data = {
     text: 'this machine has its own {path}, which a mount would hide',
     fix: 'move it elsewhere',
   },
+  'data-unit-failed': { severity: 'refusal', text: '{what}', fix: `see "journalctl -u '{unit}'"` },
+  'data-no-answer': {
+    severity: 'refusal',
+    text: '{machine} does not respond',
+    fix: 'switch it on, and try again',
+  },
   'data-needs-packages': {
     severity: 'refusal',
     text: '{program} is not installed',

@@ -246,7 +246,11 @@ async function machineWithStuckJob() {
   host.programs.set('pgrep', () => ({ exitCode: 1 }));
   const [node] = nodesFrom('NodeName=atlas State=IDLE+COMPLETING\n');
   const stuck = new StuckSteps();
-  return { host, killed, passAt: (seconds: number) => stuck.end(host, node, 1000 * seconds) };
+  return {
+    host,
+    killed,
+    passAt: (seconds: number, isDataAway = false) => stuck.end(host, node, 1000 * seconds, isDataAway),
+  };
 }
 
 test("the programs of a job that does not end are killed, but only after the lab's KillWait", async () => {
@@ -267,6 +271,21 @@ test('a step is killed if it has no programs, but not if pgrep times out while i
   assert.ok(host.processes.has(stepd));
   exitCode = 1;
   await passAt(50);
+  assert.ok(!host.processes.has(stepd));
+});
+
+test('a killed program that waits for a data folder does not hold its node, unless it has a GPU', async () => {
+  const { host, passAt } = await machineWithStuckJob();
+  const stepd = host.startProcess('slurmstepd', '/run/step');
+  host.programs.set('pgrep', ([option]) => ({ stdout: option === '--full' ? `${stepd}\n` : '9999\n' }));
+  const gpuRecord = '/run/clusteros-gpu-jobs/1';
+  for (const seconds of [0, 100]) await passAt(seconds, true);
+  await passAt(130, false);
+  host.put(gpuRecord, '0');
+  await passAt(140, true);
+  assert.ok(host.processes.has(stepd));
+  await host.removeFile(gpuRecord);
+  await passAt(150, true);
   assert.ok(!host.processes.has(stepd));
 });
 
