@@ -34,29 +34,30 @@ export async function mountAt(host: Host, folder: string): Promise<Mount | undef
   return (await readMounts(host)).findLast(each => each.folder === folder);
 }
 
-/** A mount shows the folder `root` of the file system `device`, which is MAJOR:MINOR. */
-export interface MountedTree {
-  readonly folder: string;
+/** A mount shows the folder `root` of the file system `device`, which is MAJOR:MINOR. `options` are those of the file system. */
+export interface MountedTree extends Omit<Mount, 'source'> {
   readonly device: string;
   readonly root: string;
-  readonly type: string;
 }
 
-/** Reads proc_pid_mountinfo(5). A mount that covers another comes after it. */
+/**
+ * Reads proc_pid_mountinfo(5). A mount that covers another comes after it. The table is the machine's, because the agent's own can keep a
+ * mount that the machine has unmounted.
+ */
 export async function readMountedTrees(host: Host): Promise<readonly MountedTree[]> {
-  const lines = (await textOrEmpty(host, '/proc/self/mountinfo')).split('\n');
+  const lines = (await textOrEmpty(host, '/proc/1/mountinfo')).split('\n');
   return lines.flatMap(line => {
     const [, , device = '', root = '', folder, ...rest] = line.split(' ');
     if (!folder) return [];
-    const type = rest[rest.indexOf('-') + 1] ?? '';
-    return { folder: unescaped(folder), device, root: unescaped(root), type };
+    const [type = '', _source, options = ''] = rest.slice(rest.indexOf('-') + 1);
+    return { folder: unescaped(folder), device, root: unescaped(root), type, options: options.split(',') };
   });
 }
 
-/** The device number of the first file system at the mount point `folder`. An automount point does not count. */
+/** The device number of the first file system at the mount point `folder`. An automount point and a user's mount do not count. */
 export async function deviceNumberAt(host: Host, folder: string): Promise<string | undefined> {
-  const trees = await readMountedTrees(host);
-  return trees.find(each => each.folder === folder && each.type !== 'autofs')?.device;
+  const trees = (await readMountedTrees(host)).filter(each => each.folder === folder);
+  return trees.find(each => each.type !== 'autofs' && userOf(each) === undefined)?.device;
 }
 
 /** The folders at which this machine is meant to have a file system, by fstab(5) or by a unit. */
@@ -105,7 +106,7 @@ export const mountOf = <Each extends { readonly folder: string }>(
     .at(-1);
 
 /** The UID of the user who has mounted this with FUSE; undefined for every other mount. Root cannot look into it, and it may hang. */
-export function userOf({ type, options }: Mount): number | undefined {
+export function userOf({ type, options }: Pick<Mount, 'type' | 'options'>): number | undefined {
   const uid = options.find(each => each.startsWith('user_id='))?.slice('user_id='.length);
   return (type.startsWith('fuse') && Number(uid)) || undefined;
 }

@@ -201,6 +201,14 @@ export async function detachMount(host: Host, folder: string, isForced: boolean)
   await failureUnconfined(host, ['umount', ...options, folder], mountTimeoutMs / 1000);
 }
 
+/**
+ * Deletes a mount point if it exists and is empty. That also takes the mounts on it out of all other namespaces, such as the agent's or a
+ * user's (mount_namespaces(7)).
+ */
+export async function removeMountPoint(host: Host, folder: string): Promise<void> {
+  await failureUnconfined(host, ['rmdir', folder], commandTimeoutMs / 1000);
+}
+
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */
 export async function isRestarting(host: Host, unit: string): Promise<boolean> {
   const args = ['list-jobs', '--no-legend', '--full', unit];

@@ -124,8 +124,8 @@ async function usage(session: Session): Promise<number> {
     if (sizeBytes > 0) session.shell.stdout.write('\n');
     await printList(session, dataNoun, dataFolders);
   }
-  if (problem !== '') note(session.shell, `The home folders were not measured: ${plain(problem)}.`);
-  return problem === '' ? exitCode.done : exitCode.unhealthy;
+  if (problem) note(session.shell, `The home folders were not measured: ${plain(problem)}.`);
+  return problem ? exitCode.unhealthy : exitCode.done;
 }
 
 async function useDisk(

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { isWithin, readMountedTrees } from '../../host/mounts.ts';
-import { dataRunFolder, isServing } from '../../integrations/nfs/folder-server.ts';
+import { dataRunFolder, isServerRunning } from '../../integrations/nfs/folder-server.ts';
 import type { Continuity } from '../../model/availability.ts';
 import { dataFoldersIn, foldersOn, service, settingsIn, sourceOf } from '../../model/data.ts';
 import { dataFolder } from '../../model/folders.ts';
@@ -80,7 +80,7 @@ class DataRole implements RoleGroup {
       isWithin(folder, dataFolder) || own.some(each => isWithin(sourceOf(each).path, folder));
     return JSON.stringify({
       mounts: (await readMountedTrees(host)).filter(({ folder }) => matters(folder)),
-      servers: await Promise.all(own.map(({ served }) => isServing(host, served.port))),
+      servers: await Promise.all(own.map(({ served }) => isServerRunning(host, served.port))),
       groups: own.length > 0 && (await host.versionOf('/etc/group')),
     });
   }

@@ -103,6 +103,7 @@ export class FolderKeeper {
     const point = new MountPoint(host, this.#definition);
     try {
       await point.prepare(mountableOf(this.#definition));
+      await point.uncover();
       if (this.#definition.kind === 'own' && isOfMember(folder)) {
         await this.#own.keepMounted(host, folder, point);
         await this.#own.keepServing(host, view, folder);
@@ -192,6 +193,7 @@ const outages: readonly Problem['code'][] = [
   'data-no-member',
   'data-unserved',
   'data-disk-missing',
+  'data-disk-failed',
   'data-silent',
   'data-unusable',
 ];

@@ -3,10 +3,9 @@
 import { confMark, isGenerated, keepFiles, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
-import { mountAt, readMounts } from '../../host/mounts.ts';
+import { deviceNumberAt, mountAt, readMountedTrees, readMounts, userOf } from '../../host/mounts.ts';
 import { rootFolderProblem } from '../../host/owners.ts';
-import { runChecked } from '../../host/run-checked.ts';
-import { detachMount, keepUnits, systemctl } from '../../host/systemd.ts';
+import { detachMount, keepUnits, removeMountPoint, systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { pathOf } from '../../model/data.ts';
 import { dataFolder } from '../../model/folders.ts';
@@ -20,6 +19,8 @@ const unitFolder = '/etc/systemd/system';
 const escaped = (name: string) => name.replaceAll('-', '\\x2d');
 const unitPrefix = `${escaped(dataFolder.slice(1))}-`;
 const definitionMark = '# For ';
+/** In one pass. */
+const coversMax = 5;
 
 const inUse = (path: string) => new ServiceError(newProblem('data-path-in-use', { path }));
 
@@ -59,8 +60,14 @@ export class MountPoint {
   }
 
   async isMounted(): Promise<boolean> {
-    const mount = await mountAt(this.#host, this.path);
-    return mount !== undefined && mount.type !== 'autofs';
+    return (await deviceNumberAt(this.#host, this.path)) !== undefined;
+  }
+
+  /** Whoever may write to the top of the folder can mount something on it with FUSE, which would hide it from everybody. */
+  async uncover(): Promise<void> {
+    const trees = await readMountedTrees(this.#host);
+    const covers = trees.filter(each => each.folder === this.path && userOf(each) !== undefined);
+    for (const _cover of covers.slice(0, coversMax)) await detachMount(this.#host, this.path, false);
   }
 
   /** From now on, programs that use the folder wait. @throws ServiceError */
@@ -92,6 +99,7 @@ export class MountPoint {
   /** Programs keep the files that they have open, and all others wait. @param isForced fails the waiting requests @throws ServiceError */
   async close(isForced = false): Promise<void> {
     if (!(await this.isMounted())) return;
+    await this.uncover();
     await detachMount(this.#host, this.path, isForced);
     if (await this.isMounted()) throw unexpected(`${this.path} is still mounted`);
   }
@@ -104,11 +112,7 @@ export class MountPoint {
       await systemctl(host, 'disable', this.#automount);
       await systemctl(host, 'stop', this.#automount, this.#gate);
     }
-    // rmdir(1) deletes only an empty folder.
-    await runChecked(host, 'rmdir', [this.path], {
-      env: { LC_ALL: 'C' },
-      isHarmless: ({ stderr }) => /No such file|not empty/.test(stderr),
-    });
+    await removeMountPoint(host, this.path);
     await keepUnits(host, Object.fromEntries(files.toReversed().map(file => [file, undefined])));
     // A gate that was stopped counts as failed.
     await host.run('systemctl', ['reset-failed', this.#gate, this.#mount], { timeoutMs: commandTimeoutMs });

@@ -1,14 +1,15 @@
 // A data folder on a disk of this member. The agent checks the disk, and then pins the folder with a bind mount that only root can reach.
 // The server and the local mount use only that pin, so neither can ever get the empty folder below a disk.
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Backoff } from '../../host/backoff.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { deviceNumberAt, mountAt, mountOf, readMountedTrees } from '../../host/mounts.ts';
-import { detachMount, isSystemStopping, runUnconfined } from '../../host/systemd.ts';
+import { deviceNumberAt, type MountedTree, mountOf, readMountedTrees, userOf } from '../../host/mounts.ts';
+import { detachMount, isSystemStopping, removeMountPoint, runUnconfined } from '../../host/systemd.ts';
 import {
   dataRunFolder,
-  isServing,
+  isServerRunning,
   refreshGroups,
   removeFolderServer,
   startFolderServer,
@@ -16,13 +17,13 @@ import {
 } from '../../integrations/nfs/folder-server.ts';
 import { guardsPort } from '../../integrations/nftables/table.ts';
 import { type MemberFolder, pathOf, sourceOf } from '../../model/data.ts';
-import { newProblem } from '../../model/problems/catalogue.ts';
+import { newProblem, type Problem } from '../../model/problems/catalogue.ts';
 import { ServiceError, unexpected } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import type { MountPoint } from './mount-point.ts';
 import { needPrograms } from './programs.ts';
-import { checkSource, diskOf } from './source.ts';
+import { checkSource, coverProblem, diskOf } from './source.ts';
 
 export const pinOf = (port: number) => `${dataRunFolder}/folder-${port}`;
 
@@ -30,9 +31,9 @@ export const pinOf = (port: number) => `${dataRunFolder}/folder-${port}`;
 export const safetyOptions = (readOnly: boolean) => ['nosuid', 'nodev', ...(readOnly ? ['ro'] : [])];
 
 async function unpin(host: Host, port: number): Promise<void> {
-  if (await mountAt(host, pinOf(port))) await detachMount(host, pinOf(port), false);
-  // This also takes the mount out of the namespaces of users (mount_namespaces(7)). It fails if there is no such folder.
-  await host.run('rmdir', [pinOf(port)], { timeoutMs: commandTimeoutMs });
+  if ((await deviceNumberAt(host, pinOf(port))) !== undefined) await detachMount(host, pinOf(port), false);
+  if ((await host.listFolder(dataRunFolder)).includes(basename(pinOf(port))))
+    await removeMountPoint(host, pinOf(port));
 }
 
 /** Stops serving the folder for good. @throws ServiceError */
@@ -49,18 +50,13 @@ export class OwnFolder {
 
   /** Keeps the folder pinned and mounted while its disk is there, and lets go of the disk otherwise. @throws ServiceError */
   async keepMounted(host: Host, folder: MemberFolder, point: MountPoint): Promise<void> {
-    const { port, disk } = folder.served;
-    if (!(await isPinned(host, folder))) {
-      const { path } = sourceOf(folder);
-      const isThere = isDeepStrictEqual(await diskOf(host, path), disk);
-      // A disk that is mounted on demand has just come back.
-      if (!isThere || !(await isPinned(host, folder))) {
-        await stopFolderServer(host, port);
-        await point.close();
-        await unpin(host, port);
-        if (!isThere) throw missingDisk(folder);
-        await pin(host, folder);
-      }
+    const outage = await diskOutage(host, folder);
+    if (outage || !(await isPinned(host, folder))) {
+      await stopFolderServer(host, folder.served.port);
+      await point.close();
+      await unpin(host, folder.served.port);
+      if (outage) throw new ServiceError(outage);
+      await pin(host, folder);
     }
     if (!(await point.isMounted())) await point.open();
   }
@@ -69,7 +65,7 @@ export class OwnFolder {
   async keepServing(host: Host, view: ClusterView, folder: MemberFolder): Promise<void> {
     const { port } = folder.served;
     const groupsVersion = await host.versionOf('/etc/group');
-    if (!(await isServing(host, port))) await this.#start(host, view, folder);
+    if (!(await isServerRunning(host, port))) await this.#start(host, view, folder);
     else if (groupsVersion !== this.#groupsVersion) await refreshGroups(host, port);
     this.#groupsVersion = groupsVersion;
   }
@@ -91,20 +87,43 @@ export class OwnFolder {
   }
 }
 
-const missingDisk = (folder: MemberFolder) =>
-  new ServiceError(
-    newProblem('data-disk-missing', {
-      path: pathOf(folder),
-      name: folder.name,
-      mountPoint: folder.served.disk.mountPoint,
-    }),
-  );
+const diskProblem = (code: 'data-disk-missing' | 'data-disk-failed', folder: MemberFolder) =>
+  newProblem(code, { path: pathOf(folder), name: folder.name, mountPoint: folder.served.disk.mountPoint });
 
-/** Whether the pin has the file system that is at the source now. Touches no disk, which may be asleep. */
+/** The mount that has the source now, if it is at the disk's mount point. What users have mounted on top does not count. */
+async function sourceTree(host: Host, folder: MemberFolder): Promise<MountedTree | undefined> {
+  const trees = (await readMountedTrees(host)).filter(each => userOf(each) === undefined);
+  const tree = mountOf(trees, sourceOf(folder).path);
+  return tree?.folder === folder.served.disk.mountPoint ? tree : undefined;
+}
+
+/** Whether the pin has the file system that is at the source now. */
 async function isPinned(host: Host, folder: MemberFolder): Promise<boolean> {
-  const { port, disk } = folder.served;
-  const tree = mountOf(await readMountedTrees(host), sourceOf(folder).path);
-  return tree?.folder === disk.mountPoint && tree.device === (await deviceNumberAt(host, pinOf(port)));
+  const tree = await sourceTree(host, folder);
+  return tree !== undefined && tree.device === (await deviceNumberAt(host, pinOf(folder.served.port)));
+}
+
+/** Whether a file system is still mounted although its disk is gone, or although it has shut down. Wakes no disk that is asleep. */
+async function hasFailed(host: Host, { folder, device, options }: MountedTree): Promise<boolean> {
+  // btrfs, ZFS and FUSE have device numbers without a disk.
+  const hasDisk = !device.startsWith('0:');
+  if (hasDisk && !(await host.listFolder('/sys/dev/block')).includes(device)) return true;
+  // ext4 shows it among its options, and XFS fails every stat(2).
+  if (options.includes('shutdown')) return true;
+  const { stderr } = await host.run('stat', [folder], { timeoutMs: commandTimeoutMs, env: { LC_ALL: 'C' } });
+  return /Input\/output error/.test(stderr);
+}
+
+/** Says why the folder's disk cannot be used; undefined if it can. */
+async function diskOutage(host: Host, folder: MemberFolder): Promise<Problem | undefined> {
+  const tree = await sourceTree(host, folder);
+  if (tree && (await hasFailed(host, tree))) return diskProblem('data-disk-failed', folder);
+  if (await isPinned(host, folder)) return undefined;
+  const { path } = sourceOf(folder);
+  const cover = await coverProblem(host, path);
+  if (cover) return cover;
+  const isThere = isDeepStrictEqual(await diskOf(host, path), folder.served.disk);
+  return isThere ? undefined : diskProblem('data-disk-missing', folder);
 }
 
 /** @throws ServiceError */
@@ -114,11 +133,10 @@ async function pin(host: Host, folder: MemberFolder): Promise<void> {
   // Root may have changed the folders on the way since the folder was added.
   await checkSource(host, path);
   await host.ensureFolder(dataRunFolder, { mode: 0o700 });
-  await host.ensureFolder(pinOf(port), { mode: 0o700 });
   // A bind mount of the pin has these options from its first moment, also in the namespaces of jobs that are running.
-  const options = ['bind', 'private', ...safetyOptions(folder.readOnly)];
+  const options = ['bind', 'private', 'X-mount.mkdir=0700', ...safetyOptions(folder.readOnly)];
   await runUnconfined(host, ['mount', '-o', options.join(), path, pinOf(port)]);
   if (await isPinned(host, folder)) return;
   await unpin(host, port);
-  throw missingDisk(folder);
+  throw new ServiceError(diskProblem('data-disk-missing', folder));
 }

@@ -2,6 +2,7 @@
 import {
   type DataFolder,
   type Inspection,
+  isOfMember,
   nextPort,
   noData,
   pathOf,
@@ -122,8 +123,12 @@ async function removalText(
     return users.map(user => `${user} on ${node.name}`);
   });
   const users = (await Promise.all(answers)).flat().sort();
-  const text = `unmount ${pathOf(folder)}, so programs that use it get errors`;
-  return users.length === 0
-    ? text
-    : `${text}. Those of ${listed(users)} have it open, and can lose what they have not saved`;
+  const sentences = [
+    `unmount ${pathOf(folder)}, so programs that use it can fail`,
+    ...(users.length > 0 ? [`Those of ${listed(users)} have it open`] : []),
+    isOfMember(folder)
+      ? `On ${sourceOf(folder).machine}, a program keeps what it has open until it ends. On other members, it loses what it has not saved`
+      : 'A program keeps what it has open until it ends',
+  ];
+  return sentences.join('. ');
 }

@@ -9,6 +9,7 @@ import {
   mountOf,
   plannedMountPoints,
   readMountedTrees,
+  userOf,
 } from '../../host/mounts.ts';
 import { entriesAt, rootFolderProblem, wayTo } from '../../host/owners.ts';
 import { isPerson } from '../../model/accounts.ts';
@@ -72,6 +73,13 @@ async function layoutOn(host: Host): Promise<Layout> {
   };
 }
 
+/** Root cannot look at a folder on which a user has mounted something with FUSE. */
+export async function coverProblem(host: Host, path: string): Promise<Problem | undefined> {
+  const tree = mountOf(await readMountedTrees(host), path);
+  const uid = tree && userOf(tree);
+  return tree && uid !== undefined ? newProblem('folder-covered', { uid, path: tree.folder }) : undefined;
+}
+
 async function pathProblem(host: Host, path: string): Promise<Problem | undefined> {
   const early = placeProblem(await layoutOn(host), path);
   // The type may be that of an automount point, until the folder is used.
@@ -96,7 +104,7 @@ export async function diskOf(host: Host, path: string): Promise<Disk> {
 
 /** Resolves with the disk of a folder that may be shared. @throws ServiceError */
 export async function checkSource(host: Host, path: string): Promise<Disk> {
-  const ofPath = await pathProblem(host, path);
+  const ofPath = (await coverProblem(host, path)) ?? (await pathProblem(host, path));
   if (ofPath) throw new ServiceError(ofPath);
   const disk = await diskOf(host, path);
   const ofPlace = placeProblem(await layoutOn(host), path);

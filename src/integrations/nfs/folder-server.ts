@@ -62,7 +62,7 @@ export const hasFolderServers = async (host: Host): Promise<boolean> =>
   (await linksOn(host)).some(name => name.startsWith(linkPrefix));
 
 /** Starts no program. */
-export const isServing = async (host: Host, port: number): Promise<boolean> =>
+export const isServerRunning = async (host: Host, port: number): Promise<boolean> =>
   (await linksOn(host)).includes(`${linkPrefix}${port}`) &&
   (await runningAmong(host, [unitOf(port)])).length > 0;
 

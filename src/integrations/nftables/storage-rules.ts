@@ -100,8 +100,8 @@ function folderChains(
 ): readonly Chain[] {
   const own = folders.filter(({ serverIp }) => serverIp === ownIp).map(({ port }) => port);
   const others = admitted.filter(ip => ip !== ownIp);
-  const isServing = device !== undefined && own.length > 0 && others.length > 0;
-  const whileServing = (...rules: readonly string[]) => (isServing ? rules : []);
+  const hasClients = device !== undefined && own.length > 0 && others.length > 0;
+  const whileServing = (...rules: readonly string[]) => (hasClients ? rules : []);
   const fromMember = `iifname "${device}" ip saddr ${setOf(others)} tcp sport < 1024`;
   const entries = own.map(
     port => `${fromMember} ip daddr ${ownIp} tcp dport ${port} dnat ip to ${folderServerIp(port)}:2049`,

@@ -10,8 +10,10 @@ import {
   startReader,
 } from '../../harness/cluster/data-folders.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { leaveFuseMount } from '../../harness/cluster/people.ts';
 import { boot, copiesOn, shutDown } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
+import { must } from '../../harness/command.ts';
 import { realApptainer, relocation } from '../../harness/containers/apptainer.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
@@ -44,6 +46,13 @@ async function addApptainer(host: Host): Promise<void> {
     host,
     `${relocation}; mkdir -p /var/lib/apptainer/mnt/session; ln -s busybox /opt/box/bin/sh; chmod -R a+rX /opt/box`,
   );
+}
+
+/** Sends the packets of `from` for this address to node-a. Each machine of the lab is behind a router of its own. */
+async function routeThrough(from: Host, address: string): Promise<void> {
+  await asRoot(from, `ip route add ${address} dev eth0`);
+  must('ip', ['-n', from.port.namespace, 'route', 'replace', address, 'via', a.ip]);
+  must('ip', ['-n', a.port.namespace, 'route', 'replace', address, 'dev', 'lab']);
 }
 
 step('system folders, links, folders that a user could replace and unmounted disks are refused', async () => {
@@ -134,11 +143,21 @@ step("only a member's kernel reaches the server", async () => {
   assert.equal(await asRoot(b, knock()), '602 22\n', 'root on a member, as which the NFS client runs');
   assert.equal(await asRoot(b, `setpriv --bounding-set=-net_bind_service ${knock()}`), '22\n', 'a daemon');
   for (const host of [b, d]) {
-    const routed = `ip route add 169.254.21.2 via ${a.ip}; ${behind}; ip route delete 169.254.21.2`;
-    assert.equal(await asRoot(host, routed), '\n', 'a route to the address of the server');
+    await routeThrough(host, '169.254.21.2');
+    assert.equal(await asRoot(host, behind), '\n', 'a route to the address of the server');
   }
-  const through = `ip route add ${b.ip} via ${a.ip}; ${knock(b.ip, '22')}; ip route delete ${b.ip}`;
-  assert.equal(await asRoot(d, through), '\n', 'the member as a router');
+  // Behind node-a, there is a network with a server.
+  await asRoot(
+    a,
+    `ip netns add lan; ip link add lan up type veth peer eth0 netns lan; ip address add 198.51.100.1/24 dev lan
+sysctl --quiet net.ipv4.conf.lan.forwarding=1; ip -n lan address add 198.51.100.2/24 dev eth0; ip -n lan link set eth0 up
+ip -n lan route add default via 198.51.100.1; systemd-run --quiet ip netns exec lan python3 -m http.server 8000`,
+  );
+  await untilOutput(a, knock('198.51.100.2', '8000'), /8000/);
+  await routeThrough(d, '198.51.100.2');
+  assert.equal(await asRoot(d, knock('198.51.100.2', '8000')), '\n', 'the member as a router');
+  await asRoot(a, 'sysctl net.ipv4.ip_forward=1');
+  await untilOutput(d, knock('198.51.100.2', '8000'), /8000/);
   for (const host of [a, b]) {
     await asRoot(host, 'sysctl net.ipv4.ip_unprivileged_port_start=0');
     const asUser = `${knock()}; ${knock('169.254.20.49')}; ${knock('127.0.0.1')}; unshare --map-root-user ${knock()}; ${behind}`;
@@ -197,6 +216,28 @@ step('while the disk is not mounted, the folder below it is not shared, and prog
   await reader.finish();
   await waitForHealthy(c);
 });
+
+step(
+  "a user's mounts neither hide the folder nor hold its disk, and a disk that fails is named",
+  async () => {
+    for (const path of ['/mnt/raid/inbox', '/mnt/raid', images]) await leaveFuseMount(a, 'ada', path);
+    await untilOutput(a, `cat ${images}/ada/labels`, /^labels/);
+    assert.equal(
+      await atHome(b, `timeout 60 dd if=${images}/ada/labels iflag=direct status=none`),
+      'labels\n',
+    );
+    await asRoot(
+      a,
+      'umount -lc /mnt/raid; umount -lc /mnt/raid/inbox; sync -f /mnt/raid; xfs_io -x -c shutdown /mnt/raid',
+    );
+    await untilStatus(c, /^data +away +node-a: .*its disk has failed/m);
+    await asRoot(a, 'umount /mnt/raid');
+    assert.doesNotMatch(await asRoot(a, 'losetup --list'), /disk\.img/);
+    await asRoot(a, 'mount /mnt/raid');
+    await waitForHealthy(c);
+    assert.equal(await atHome(b, `cat ${images}/old/paper`), 'paper\n');
+  },
+);
 
 let reader: LoopingJob;
 let bystander: LoopingJob;

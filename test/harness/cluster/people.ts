@@ -66,12 +66,12 @@ export const homeListing = (host: Host) =>
   atHome(host, "{ find . -printf '%p %y %U %G %m %l\\n'; find . -type f -exec sha256sum {} +; } | sort");
 
 /** Leaves on a home what a killed sshfs does: a mount of its owner, whose daemon is gone. */
-export const leaveFuseMount = (host: Host, name: string) =>
+export const leaveFuseMount = (host: Host, name: string, path = `/cluster/home/${name}`) =>
   exec(
     host,
     // mount(8) fails afterwards, because root cannot look at the mount.
     `python3 -c 'import ctypes, os, sys; sys.exit(ctypes.CDLL(None).mount(b"sshfs", os.fsencode(sys.argv[1]), b"fuse", 0, sys.argv[2].encode()))' \\
-/cluster/home/${name} fd=3,rootmode=40000,user_id=$(id -u ${name}),group_id=$(id -g ${name}) 3<>/dev/fuse`,
+${path} fd=3,rootmode=40000,user_id=$(id -u ${name}),group_id=$(id -g ${name}) 3<>/dev/fuse`,
   );
 
 /** Creates a file whose path has 5,000 bytes, which is more than PATH_MAX. */

@@ -51,6 +51,7 @@ test('a folder is refused if it has files of the system or a home, under any nam
     device,
     root,
     type,
+    options: [],
   });
   const layout: Layout = {
     trees: [
