@@ -108,7 +108,11 @@ function folderChains(
   );
   const forward = [
     ...whileServing(
-      `${fromMember} oifname ${links} ct original ip daddr ${ownIp} ct original proto-dst ${setOf(own)} accept`,
+      // nft 1.0.6 cannot list a set of these ports.
+      ...own.map(
+        port =>
+          `${fromMember} oifname ${links} ct original ip daddr ${ownIp} ct original proto-dst ${port} accept`,
+      ),
       `oifname ${links} ip protocol icmp ct state related accept`,
       // While tailscaled is down, the default route would take the files into the LAN.
       `iifname ${links} oifname "${device}" ct direction reply accept`,

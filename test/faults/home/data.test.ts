@@ -114,6 +114,8 @@ step('jobs and stage read it, its own member does so locally, and its room is sh
   const row = /\/cluster-data\/images +node-a:\/mnt\/raid +read-write +2\.\d GiB +2\.\d GiB/;
   assert.match(await asRoot(c, 'clusterctl home usage'), row);
   assert.match(await guide.follow('clusterctl home data list', shellOn(c, '/root')), row);
+  const forPage = 'timeout 20 curl -sN localhost:7480/api/overview | head -n 1';
+  await untilOutput(c, forPage, /"dataFolders":\[[^\]]*"isAvailable":true/);
   assert.deepEqual(await copiesOn(c), ['node-a', 'node-b']);
 });
 
@@ -185,6 +187,7 @@ iptables -t nat -A POSTROUTING -s 172.17.0.2 -j MASQUERADE; ip netns exec pod ${
 step("Docker's policy for forwarded packets only makes a reader pause", async () => {
   const reader = await startReader(b, images);
   await asRoot(a, 'iptables -P FORWARD DROP');
+  await untilOutput(a, 'iptables -S FORWARD | grep -c clusteros', /^2/);
   await reader.finish();
 });
 
@@ -318,6 +321,7 @@ step('a read-only folder stays so for everybody, and removing it changes no file
       '0\n',
     );
   assert.equal(await fingerprint(a, '/mnt/raid'), original);
+  await untilOutput(a, 'iptables -S FORWARD | grep -c clusteros', /^0/);
   await waitForHealthy(c);
 });
 

@@ -90,6 +90,7 @@ step(
     await shutDown(lab, b);
     t.diagnostic(`node-b was off after ${secondsSince(startMs)} s`);
     await boot(lab, b);
+    await untilOutput(b, 'sinfo -h -p main -n node-b -o %T', /^idle$/m, 400_000);
     const late = await LoopingJob.start(b, `grep -q labels ${scans}/ada/labels`);
     assert.equal(await reader.rounds(), rounds);
     await boot(lab, nas);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
+import type { Overview } from '../../../src/api/overview.ts';
 import { untilCluster } from '../../harness/agents/agent-host.ts';
 import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
@@ -86,6 +87,27 @@ test('without accounting, the overview says why it has no plots', async () => {
   await view('Overview');
   await until('main', 'past jobs are not recorded');
   await assertUsable(page);
+});
+
+test('the overview shows the room in the data folders', async () => {
+  const real = await page.evaluate<Overview>(`new Promise(resolve => {
+  new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); };
+})`);
+  // These hosts cannot mount NFS. faults/home/data.test.ts checks what the agent sends.
+  const folder = { readOnly: false, sizeBytes: 40 * 2 ** 40, freeBytes: 12 * 2 ** 40 };
+  const dataFolders = [
+    { ...folder, path: '/cluster-data/images', source: 'node-a:/mnt/raid', isAvailable: true },
+    { ...folder, path: '/cluster-data/scans', source: 'nas:/scans', isAvailable: false },
+  ];
+  const body = `data: ${JSON.stringify({ ...real, dataFolders })}\n\n`;
+  await page.route('**/api/overview', route => route.fulfill({ contentType: 'text/event-stream', body }));
+  await page.reload();
+  await until('[aria-label="Data folders"]', /images.*12\.0 TiB of 40\.0 TiB free.*scans.*no response/);
+  await assertUsable(page, async (width, scheme) => {
+    await page.screenshot({ path: `/tmp/data-${width}-${scheme}.png`, fullPage: true });
+  }); // TEMP
+  await page.unrouteAll();
+  await page.reload();
 });
 
 test('the details of a member can be opened with the keyboard', async () => {
