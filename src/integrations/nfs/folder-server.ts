@@ -9,6 +9,7 @@ import { serviceIp } from '../../model/home.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { folderServerIp, linkPrefix } from '../nftables/storage-rules.ts';
+import { noDelegationsFile, noDelegationsUnit } from './delegations.ts';
 
 /** Only root can enter this folder. */
 export const dataRunFolder = '/run/clusteros-data';
@@ -36,7 +37,8 @@ const linksOn = (host: Host) => host.listFolder('/sys/class/net');
 const unitText = ({ port, folder }: Export) => `${confMark}
 [Unit]
 Description=NFS server for a data folder
-After=network.target
+Requires=${noDelegationsUnit}
+After=network.target ${noDelegationsUnit}
 StartLimitIntervalSec=0
 RequiresMountsFor=${folder}
 
@@ -83,7 +85,7 @@ export async function startFolderServer(host: Host, wanted: Export): Promise<voi
     client_ip: serviceIp,
   };
   await keepFiles(host, { [scriptFileOf(port)]: withVariables(script, variables) });
-  await keepUnits(host, { [unitFileOf(port)]: unitText(wanted) });
+  await keepUnits(host, { [unitFileOf(port)]: unitText(wanted), ...noDelegationsFile });
   await systemctl(host, 'restart', unitOf(port)).catch(() => {
     throw new ServiceError(
       newProblem('data-unit-failed', { what: 'its NFS server does not start', unit: unitOf(port) }),

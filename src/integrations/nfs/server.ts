@@ -10,6 +10,7 @@ import { controlPlane, keepUnits, runningAmong, systemctl } from '../../host/sys
 import { nfsPort, serviceIp } from '../../model/home.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { ServiceError } from '../../model/service-error.ts';
+import { noDelegationsFile, noDelegationsUnit } from './delegations.ts';
 import { hasFolderServers } from './folder-server.ts';
 
 /** Only root can enter this folder. */
@@ -20,8 +21,6 @@ export const volumeFolder = `${runFolder}/volume`;
 export const exportedFolder = `${volumeFolder}/files`;
 const exportsFile = `${runFolder}/exports`;
 const scriptFile = `${runFolder}/start-nfsd.sh`;
-/** The kernel's settings from before the server started. */
-const formerFile = `${runFolder}/sysctl.conf`;
 
 const mountErrorsFile = `${runFolder}/mount-errors`;
 
@@ -90,7 +89,8 @@ StartLimitIntervalSec=0
 Type=oneshot
 ExecStart=exportfs -f`,
     [serverUnit]: `Description=Server of the shared folders
-${onVolume} ${clientsUnit} ${exportsUnit}
+${onVolume} ${clientsUnit} ${exportsUnit} ${noDelegationsUnit}
+Requires=${noDelegationsUnit}
 
 [Service]
 Type=oneshot
@@ -98,8 +98,7 @@ RemainAfterExit=yes
 ${ownSettings}
 ExecStart=unshare --uts sh ${scriptFile}
 ExecStopPost=rpc.nfsd 0
-ExecStopPost=exportfs -f
-ExecStopPost=-sysctl --quiet --load=${formerFile}`,
+ExecStopPost=exportfs -f`,
     ...Object.fromEntries(
       distributionUnits.map(unit => [`${unit}.d/clusteros.conf`, `ConditionPathExists=!${volumeFolder}`]),
     ),
@@ -159,9 +158,9 @@ export async function keepExports(host: Host, addresses: readonly string[]): Pro
 /** Loads the units. A standby does that too, which shortens the pause when it takes over. @throws ServiceError */
 export async function prepareServer(host: Host, device: string, volume: string): Promise<void> {
   await keepFiles(host, {
-    [scriptFile]: withVariables(script, { port: nfsPort, name: `clusteros-${volume}`, former: formerFile }),
+    [scriptFile]: withVariables(script, { port: nfsPort, name: `clusteros-${volume}` }),
   });
-  await keepUnits(host, unitTexts(device));
+  await keepUnits(host, { ...unitTexts(device), ...noDelegationsFile });
 }
 
 /** Starts the parts that do not run. @throws ServiceError */
