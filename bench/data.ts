@@ -1,8 +1,7 @@
 // Compares reading a large file from a data folder with a plain NFS server that exports the same disk of the same machine. Needs root.
 // RUNS sets the number of runs.
-import { atHome } from '../test/harness/cluster/cluster.ts';
 import { addDisk } from '../test/harness/cluster/data-folders.ts';
-import { startCluster, storageLab } from '../test/harness/cluster/start.ts';
+import { startCluster, storageMachines } from '../test/harness/cluster/start.ts';
 import { asRoot } from '../test/harness/journey.ts';
 import { kernelPackages } from '../test/harness/kernel/build.ts';
 import type { Host } from '../test/harness/lab/host.ts';
@@ -11,19 +10,18 @@ import { installPackages } from '../test/harness/lab/requirements.ts';
 import { median } from './testbed/samples.ts';
 import { spread } from './testbed/seconds.ts';
 
-const runs = Number(process.env.RUNS ?? 9);
+const runs = Number(process.env.RUNS ?? 7);
 const folders = { 'plain NFS': '/mnt', 'data folder': '/cluster-data/images' };
 
 async function readSeconds(client: Host, folder: string): Promise<number> {
   const script = `dd if=${folder}/large iflag=nocache count=0 status=none
 echo $EPOCHREALTIME; dd if=${folder}/large of=/dev/null bs=1M status=none; echo $EPOCHREALTIME`;
-  const [start = 0, end = 0] = (await atHome(client, script)).split('\n').map(Number);
+  const [start = 0, end = 0] = (await asRoot(client, script)).split('\n').map(Number);
   return end - start;
 }
 
 async function compare(lab: Lab): Promise<void> {
-  // The first two machines have the copies of the homes, and so cannot run the distribution's server.
-  const [client, , server] = lab.hosts as [Host, Host, Host];
+  const [client, server] = lab.hosts as [Host, Host];
   server.writeFile('/etc/nfs.conf.d/bench.conf', '[nfsd]\ngrace-time=10\nvers3=n\n');
   await asRoot(
     server,
@@ -51,6 +49,6 @@ echo '/mnt/raid ${client.ip}(rw,sync,no_subtree_check)' >/etc/exports; systemctl
 }
 
 installPackages('this benchmark', kernelPackages);
-console.log('Starting three machines, which takes a few minutes.');
-const lab = await startCluster({ ...storageLab, ownKernels: { memoryMib: 3072 } });
+console.log('Starting two machines, which takes a few minutes.');
+const lab = await startCluster({ ...storageMachines, hosts: 2, members: 2, ownKernels: { memoryMib: 3072 } });
 await compare(lab).finally(() => lab.stop());

@@ -103,9 +103,7 @@ test('the overview shows the room in the data folders', async () => {
   await page.route('**/api/overview', route => route.fulfill({ contentType: 'text/event-stream', body }));
   await page.reload();
   await until('[aria-label="Data folders"]', /images.*12\.0 TiB of 40\.0 TiB free.*scans.*no response/);
-  await assertUsable(page, async (width, scheme) => {
-    await page.screenshot({ path: `/tmp/data-${width}-${scheme}.png`, fullPage: true });
-  }); // TEMP
+  await assertUsable(page);
   await page.unrouteAll();
   await page.reload();
 });
