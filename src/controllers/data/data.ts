@@ -69,7 +69,9 @@ class DataRole implements RoleGroup {
   }
 
   follows = (report: ServiceReport) => statusIn(report, 'data').servedPorts !== undefined;
-  needsPassSoon = () => this.#outcomes.some(({ stage }) => stage === 'coming');
+  /** A member that begins to serve causes a pass by its report. */
+  needsPassSoon = () =>
+    this.#outcomes.some(({ stage, problem }) => stage === 'coming' && problem?.code !== 'data-unserved');
 
   restMs(): number {
     if (this.#outcomes.length === 0) return restMs.withoutFolders;

@@ -4,7 +4,7 @@ import { confMark, isGenerated, keepFiles, textOrEmpty } from '../../host/file-t
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
 import { deviceNumberAt, mountAt, readMountedTrees, readMounts, userOf } from '../../host/mounts.ts';
-import { rootFolderProblem } from '../../host/owners.ts';
+import { entriesAt, rootFolderProblem } from '../../host/owners.ts';
 import { detachMount, keepUnits, removeMountPoint, systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { pathOf } from '../../model/data.ts';
@@ -125,11 +125,12 @@ export class MountPoint {
     if (mounted) throw inUse(mounted.folder);
     const ofParent = await rootFolderProblem(host, dataFolder);
     if (ofParent) throw new ServiceError(ofParent);
-    const hasUnit = (await host.listFolder(unitFolder)).includes(this.#mount);
-    const own = await rootFolderProblem(host, this.path);
-    if (own?.code === 'path-missing' && !hasUnit) return;
-    const entries = own ? ['?'] : await host.listFolder(this.path).catch(() => ['?']);
-    if (hasUnit || entries.length > 0) throw inUse(this.path);
+    if ((await host.listFolder(unitFolder)).includes(this.#mount)) throw inUse(this.path);
+    const entry = (await entriesAt(host, [this.path])).get(this.path);
+    if (!entry) return;
+    const isEmptyFolder =
+      entry.isFolder && entry.uid === 0 && (await host.listFolder(this.path)).length === 0;
+    if (!isEmptyFolder) throw inUse(this.path);
   }
 
   /**

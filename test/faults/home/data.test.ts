@@ -16,7 +16,7 @@ import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { must } from '../../harness/command.ts';
 import { realApptainer, relocation } from '../../harness/containers/apptainer.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
+import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -83,27 +83,37 @@ step('system folders, links, folders that a user could replace and unmounted dis
   assert.equal(await asRoot(b, 'ls /cluster-data'), '');
 });
 
-step('the plan names the owners, and a container that is already running sees the folder', async () => {
-  const { exitCode, text } = await attempt(b, 'clusterctl home data add images node-a:/mnt/raid');
-  assert.equal(exitCode, 2, text);
-  assert.match(text, /UID 20000 has 3 files \(20 MiB\), and is the cluster's user ada/);
-  assert.match(
-    text,
-    /UID 1500 has 3 files .* no user of the cluster, but old on node-a, and guest on node-b/,
-  );
-  assert.match(text, /is in no backup/);
-  assert.equal(await asRoot(b, 'ls /cluster-data'), '');
-  const waits = `busybox touch ~/started; until busybox cat ${images}/ada/labels >~/seen; do busybox sleep 1; done`;
-  const container = await LoopingJob.start(
-    c,
-    ':',
-    `srun -Q --container-image=/opt/box sh -c '${waits}' 2>/dev/null`,
-  );
-  await untilOutput(c, 'ls ~ada', /started/);
-  await guide.follow('clusterctl home data add images atlas:/mnt/raid', shellOn(b, '/root'), { values });
-  await container.finish();
-  assert.equal(await atHome(b, 'cat seen'), 'labels\n');
-});
+step(
+  'the plan names the owners, and a container and a workspace that are already running see the folder',
+  async () => {
+    const { exitCode, text } = await attempt(b, 'clusterctl home data add images node-a:/mnt/raid');
+    assert.equal(exitCode, 2, text);
+    assert.match(text, /UID 20000 has 3 files \(20 MiB\), and is the cluster's user ada/);
+    assert.match(
+      text,
+      /UID 1500 has 3 files .* no user of the cluster, but old on node-a, and guest on node-b/,
+    );
+    assert.match(text, /is in no backup/);
+    assert.equal(await asRoot(b, 'ls /cluster-data'), '');
+    const waits = `busybox touch ~/started; until busybox cat ${images}/ada/labels >~/seen; do busybox sleep 1; done`;
+    const container = await LoopingJob.start(
+      c,
+      ':',
+      `srun -Q --container-image=/opt/box sh -c '${waits}' 2>/dev/null`,
+    );
+    await untilOutput(c, 'ls ~ada', /started/);
+    await atHome(b, "mkdir -p .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519");
+    await asRoot(b, 'clusterctl user key ada ~ada/.ssh/id_ed25519.pub');
+    const start = 'clusterctl workspace start --node node-b --mem 200M --time 1:00:00 2>/dev/null';
+    const [, workspace] = /^Host (\S+)/.exec(await atHome(b, `${start} | tee .ssh/config`)) ?? [];
+    await guide.follow('clusterctl home data add images atlas:/mnt/raid', shellOn(b, '/root'), { values });
+    await container.finish();
+    assert.equal(await atHome(b, 'cat seen'), 'labels\n');
+    const inWorkspace = `echo 'Host *
+  StrictHostKeyChecking accept-new' >>.ssh/config; ssh -n ${workspace} cat ${images}/ada/labels 2>/dev/null`;
+    assert.equal(await atHome(b, `${inWorkspace}; clusterctl workspace stop &>/dev/null`), 'labels\n');
+  },
+);
 
 step('jobs and stage read it, its own member does so locally, and its room is shown', async () => {
   const sums = await atHome(b, `srun -Q --mem=20 -N3 sha256sum ${images}/ada/large`);
@@ -200,8 +210,37 @@ step(
     assert.equal(await asRoot(d, `cat ${images}/file; mv ${images}/file /root`), 'mine\n');
     await waitForHealthy(a);
     assert.equal(await atHome(d, `cat ${images}/ada/labels`), 'labels\n');
-    await asRoot(d, 'clusterctl leave --yes');
-    assert.equal(await asRoot(d, 'ls / /etc/systemd/system | grep -c cluster.*data || true'), '0\n');
+  },
+);
+
+step(
+  'a member that leaves keeps its files, and serves them again when it has joined as a new one',
+  async () => {
+    await asRoot(
+      d,
+      'mkdir /srv/sets; echo set >/srv/sets/file; clusterctl home data add sets node-d:/srv/sets --yes',
+    );
+    const job = await LoopingJob.start(
+      b,
+      'dd if=/cluster-data/sets/file iflag=direct status=none | grep -q set',
+    );
+    await job.goesOn();
+    assert.match(
+      await asRoot(d, 'clusterctl leave --yes 2>&1'),
+      /programs that use \/cluster-data\/sets wait/,
+    );
+    assert.equal(
+      await asRoot(
+        d,
+        'ls / /etc/systemd/system /sys/class/net | grep -Ec "cluster.*data|clusteros6" || true',
+      ),
+      '0\n',
+    );
+    await untilStatus(a, /programs that use \/cluster-data\/sets wait, because node-d is not a member/);
+    await joinCluster(d, a);
+    await job.finish();
+    await asRoot(d, 'clusterctl home data remove sets --yes; clusterctl leave --yes');
+    assert.equal(await asRoot(d, 'cat /srv/sets/file'), 'set\n');
     await lab.powerOff(d.name);
   },
 );
