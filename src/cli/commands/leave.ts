@@ -63,7 +63,9 @@ async function leave(session: Session, { force, keepPackages, dryRun, yes }: Fla
   const places = await undoSetup({ isLast, keepsPackages: keepPackages, say: text => note(shell, text) });
   note(shell, 'This machine has left the cluster.');
   const lines = [
-    places.length === 0 ? "No user's file is left on this machine." : 'These files stay on this machine:',
+    places.length === 0
+      ? 'No home, project or scratch file is left on this machine.'
+      : 'These files stay on this machine:',
     ...places.map(each => `  ${each}`),
   ];
   shell.stdout.write(`${lines.join('\n')}\n`);

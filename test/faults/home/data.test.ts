@@ -226,9 +226,10 @@ step(
     );
     await job.goesOn();
     assert.match(
-      await asRoot(d, 'clusterctl leave --yes 2>&1'),
+      await asRoot(d, 'clusterctl leave --dry-run 2>&1'),
       /programs that use \/cluster-data\/sets wait/,
     );
+    await asRoot(d, 'clusterctl leave --yes');
     assert.equal(
       await asRoot(
         d,
