@@ -352,6 +352,7 @@ step('a read-only folder stays so for everybody, and removing it changes no file
     assert.match((await attempt(host, `runuser -u ada -- ${remount}`)).text, /Read-only file system/);
   }
   const open = await startReader(b, images);
+  await open.goesOn();
   assert.match(await asRoot(c, 'clusterctl home data remove images --dry-run'), /ada on node-b have it open/);
   await guide.follow('clusterctl home data remove images', shellOn(c, '/root'));
   await untilOutput(b, `scontrol show job ${open.id}`, /JobState=FAILED/);
