@@ -10,7 +10,7 @@ import { installPackages } from '../test/harness/lab/requirements.ts';
 import { median } from './testbed/samples.ts';
 import { spread } from './testbed/seconds.ts';
 
-const runs = Number(process.env.RUNS ?? 7);
+const runs = Number(process.env.RUNS ?? 15);
 const folders = { 'plain NFS': '/mnt', 'data folder': '/cluster-data/images' };
 
 async function readSeconds(client: Host, folder: string): Promise<number> {
@@ -25,7 +25,7 @@ async function compare(lab: Lab): Promise<void> {
   server.writeFile('/etc/nfs.conf.d/bench.conf', '[nfsd]\ngrace-time=10\nvers3=n\n');
   await asRoot(
     server,
-    `${addDisk('/mnt/raid')}; head -c 1GB /dev/urandom >/mnt/raid/large; sync
+    `${addDisk('/mnt/raid')}; head -c 500MB /dev/urandom >/mnt/raid/large; sync
 clusterctl home data add images ${server.name}:/mnt/raid --yes
 echo '/mnt/raid ${client.ip}(rw,sync,no_subtree_check)' >/etc/exports; systemctl restart nfs-server`,
   );
@@ -44,7 +44,7 @@ echo '/mnt/raid ${client.ip}(rw,sync,no_subtree_check)' >/etc/exports; systemctl
   );
   console.log('\n| workload | plain NFS | data folder | ratio |\n| --- | --- | --- | --- |');
   console.log(
-    `| read 1 GB | ${spread(plain)} | ${spread(ours)} | ${(median(ours) / median(plain)).toFixed(2)} |`,
+    `| read 500 MB | ${spread(plain)} | ${spread(ours)} | ${(median(ours) / median(plain)).toFixed(2)} |`,
   );
 }
 
