@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path';
 import type { Host } from './host.ts';
+import { SerialQueue } from './serial.ts';
 
 /** Returns the content, or undefined if the file does not exist. */
 export async function textOf(host: Host, path: string): Promise<string | undefined> {
@@ -38,6 +39,9 @@ export async function isGenerated(host: Host, path: string): Promise<boolean> {
   return (await textOrEmpty(host, path)).startsWith(confMark);
 }
 
+/** Two roles can want the same file at once, and `writeFile` has only one temporary name for each path. */
+const queues = new WeakMap<Host, Map<string, SerialQueue>>();
+
 /** Writes the files that differ, and deletes those whose text is undefined. Resolves with true if anything has changed. */
 export async function keepFiles(
   host: Host,
@@ -46,11 +50,16 @@ export async function keepFiles(
 ): Promise<boolean> {
   let hasChanged = false;
   for (const [path, text] of Object.entries(texts)) {
-    if ((await textOf(host, path)) === text) continue;
-    hasChanged = true;
-    if (text !== undefined && !(await host.sizeOf(dirname(path))))
-      await host.ensureFolder(dirname(path), { mode: 0o755 });
-    await (text === undefined ? host.removeFile(path) : host.writeFile(path, text, { mode }));
+    const queue = queues.getOrInsert(host, new Map()).getOrInsert(path, new SerialQueue());
+    if (await queue.run(() => keepFile(host, path, text, mode))) hasChanged = true;
   }
   return hasChanged;
+}
+
+async function keepFile(host: Host, path: string, text: string | undefined, mode: number): Promise<boolean> {
+  if ((await textOf(host, path)) === text) return false;
+  if (text !== undefined && !(await host.sizeOf(dirname(path))))
+    await host.ensureFolder(dirname(path), { mode: 0o755 });
+  await (text === undefined ? host.removeFile(path) : host.writeFile(path, text, { mode }));
+  return true;
 }

@@ -3,11 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { isWithin, readMountedTrees } from '../../host/mounts.ts';
-import {
-  dataRunFolder,
-  isServerRunning,
-  prepareFolderServers,
-} from '../../integrations/nfs/folder-server.ts';
+import { dataRunFolder, isServerRunning } from '../../integrations/nfs/folder-server.ts';
 import type { Continuity } from '../../model/availability.ts';
 import { dataFoldersIn, foldersOn, service, settingsIn, sourceOf } from '../../model/data.ts';
 import { dataFolder } from '../../model/folders.ts';
@@ -100,7 +96,6 @@ class DataRole implements RoleGroup {
     const isTidy = await this.#takeAwayOthers(host, view);
     if (!isTidy)
       return [{ ...report, state: 'starting', detail: 'waiting for the latest state of the cluster' }];
-    if (foldersOn(view, view.self.name).length > 0) await prepareFolderServers(host);
     const keepers = new Map<string, FolderKeeper>();
     const passes = folders.map(folder => {
       const definition = definitionOf(folder, view.self.name);

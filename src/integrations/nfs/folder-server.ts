@@ -68,11 +68,6 @@ export const isServerRunning = async (host: Host, port: number): Promise<boolean
   (await linksOn(host)).includes(`${linkPrefix}${port}`) &&
   (await runningAmong(host, [unitOf(port)])).length > 0;
 
-/** Writes what the servers share. Call this before any of them starts. @throws ServiceError */
-export async function prepareFolderServers(host: Host): Promise<void> {
-  await keepUnits(host, noDelegationsFile);
-}
-
 /** Starts the server, or starts it again. @throws ServiceError */
 export async function startFolderServer(host: Host, wanted: Export): Promise<void> {
   const { port, folder, readOnly, name, device } = wanted;
@@ -90,7 +85,7 @@ export async function startFolderServer(host: Host, wanted: Export): Promise<voi
     client_ip: serviceIp,
   };
   await keepFiles(host, { [scriptFileOf(port)]: withVariables(script, variables) });
-  await keepUnits(host, { [unitFileOf(port)]: unitText(wanted) });
+  await keepUnits(host, { [unitFileOf(port)]: unitText(wanted), ...noDelegationsFile });
   await systemctl(host, 'restart', unitOf(port)).catch(() => {
     throw new ServiceError(
       newProblem('data-unit-failed', { what: 'its NFS server does not start', unit: unitOf(port) }),
