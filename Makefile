@@ -8,7 +8,7 @@ NODE := node_modules/.bin/node
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 # "make TARGET NAME=VALUE" also exports NAME to the environment of the commands (GNU make manual, 5.7.2), so no shell parses the value.
 
-# Build a release of this checkout, serve it to this network, and print the line for the first machine. The first run takes about ten minutes.
+# Build a release of this checkout, serve it to this network, and print the command for the first machine. The first run takes about ten minutes.
 # ADDRESS= and PORT= choose how the machines reach this computer.
 serve: node_modules/.installed
 	@$(NODE) deploy/release/serve.ts

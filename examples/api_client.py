@@ -1,8 +1,8 @@
-"""Lists the members, adds a user and follows an operation through the gRPC API (docs/api.md).
+"""Lists the machines, adds a user and follows an operation through the gRPC API (docs/api.md).
 
-usage: sudo python3 api_client.py USER [MEMBER]
+usage: sudo python3 api_client.py USER [MACHINE]
 
-With MEMBER, removes that lost machine and follows the removal. Otherwise, follows the latest operation.
+With MACHINE, removes that lost machine and follows the removal. Otherwise, follows the latest operation.
 """
 import os
 import sys

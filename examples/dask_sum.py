@@ -5,7 +5,7 @@ from dask.distributed import Client
 from dask_jobqueue import SLURMCluster
 
 if __name__ == "__main__":
-    # Without "host", dask advertises its LAN address, which members at other sites cannot reach.
+    # Without "host", dask advertises its LAN address, which machines at other sites cannot reach.
     options = {"host": socket.gethostname()}
     with SLURMCluster(cores=1, memory="1GB", scheduler_options=options) as cluster, Client(cluster) as client:
         cluster.scale(jobs=3)

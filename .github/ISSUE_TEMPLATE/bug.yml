@@ -12,7 +12,7 @@ body:
     id: report
     attributes:
       label: The output of `clusterctl doctor test`
-      description: Run it as root on a member. It takes up to two minutes, and contains no secrets. If the agent does not start, paste `node-agent doctor` instead.
+      description: Run it as root on a machine of the cluster. It takes up to two minutes, and contains no secrets. If the agent does not start, paste `node-agent doctor` instead.
       render: text
     validations:
       required: true

@@ -1,4 +1,4 @@
-# Publishes a tag: the apt repository on GitHub Pages, and the image under Releases. deploy/release/README.md has the setup.
+# Publishes a tag: the apt repository on GitHub Pages, and the image under Releases. docs/publish.md has the setup.
 name: release
 on:
   push:

@@ -25,7 +25,7 @@ groups:
           severity: warning
         annotations:
           summary: The cluster needs attention
-          description: 'Run "clusterctl status" on any member.'
+          description: 'Run "clusterctl status" on any machine.'
       - alert: SlurmQueueSlow
         expr: max(clusteros_slurm_queue_wait_seconds) > 12 * 3600
         labels:

@@ -88,5 +88,5 @@ export function refuseIdentities(tree: string, { clusterKey, authorizedKeys }: I
     .filter(line => /^[^:]+:[^:*!]/.test(line));
   wrong.push(...passwords.map(line => `the password of ${line.split(':')[0]}`));
   if (wrong.length > 0)
-    throw new BuildError(`the image contains data that must differ between nodes: ${wrong.join(', ')}`);
+    throw new BuildError(`the image contains data that must differ between machines: ${wrong.join(', ')}`);
 }

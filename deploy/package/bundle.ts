@@ -45,7 +45,7 @@ export async function bundle(options: BundleOptions): Promise<Bundle> {
     // Keep identifiers, so that stack traces in bug reports are readable.
     minifyWhitespace: true,
     minifySyntax: true,
-    // Node.js prints the whole line of an uncaught error.
+    // Node.js prints the whole command of an uncaught error.
     lineLimit: 200,
     legalComments: 'none',
     banner: requireBanner,

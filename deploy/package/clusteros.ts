@@ -138,26 +138,12 @@ function documents({ root, version, epoch }: ContentOptions, notices: string): E
     copyright: 'deploy/package/files/copyright',
     // Do not compress the pages, because the units and the messages refer to them by name.
     ...Object.fromEntries(
-      [
-        'cluster.md',
-        'machines.md',
-        'users.md',
-        'files.md',
-        'software.md',
-        'slurm.md',
-        'kubernetes.md',
-        'boot.md',
-        'api.md',
-        'config.schema.json',
-      ].map(name => [name, `docs/${name}`]),
+      readdirSync(join(root, 'docs'))
+        .filter(name => /\.(md|json)$/.test(name))
+        .map(name => [name, `docs/${name}`]),
     ),
     ...Object.fromEntries(protoFilesIn(join(root, 'proto')).map(name => [`proto/${name}`, `proto/${name}`])),
-    'reference.md': 'docs/reference.md',
-    'troubleshooting.md': 'docs/troubleshooting.md',
-    'failure-modes.md': 'docs/failure-modes.md',
-    'security.md': 'docs/security.md',
     'SECURITY.md': 'SECURITY.md',
-    'first-jobs.md': 'docs/first-jobs.md',
     ...Object.fromEntries(
       readdirSync(join(root, 'examples')).map(name => [
         `examples/${/^(cluster|api_)/.test(name) ? '' : 'jobs/'}${name}`,

@@ -15,7 +15,7 @@ usage() {
 usage: curl -fsSL $url/install.sh | sh -s COMMAND [OPTION...]
 
   init     install ClusterOS and create a cluster; --no-tailscale uses the local network
-  join     install ClusterOS and join a cluster; "clusterctl invite" prints the whole line
+  join     install ClusterOS and join a cluster; "clusterctl invite" prints the whole command
   client   install only the programs, for example on a laptop
   image    download the disk image into the current folder, and check its signature
 
@@ -67,7 +67,7 @@ download_image() {
   grep -E '  cluster-os-[0-9.]+\.raw\.gz$' "$work/SHA256SUMS" >"$work/sum" || fail 'this release has no image' 'build one with "make image"'
   image=$(cut -d ' ' -f 3 "$work/sum")
   curl -fL --progress-bar -o "$work/$image" "$image_url/$image"
-  (cd "$work" && sha256sum -c sum >/dev/null 2>&1) || fail "$image does not match its signed checksum" 'run the same line again'
+  (cd "$work" && sha256sum -c sum >/dev/null 2>&1) || fail "$image does not match its signed checksum" 'run the same command again'
   mv -T "$work/$image" "./$image"
   say "Downloaded and verified $image. Write it to a stick, and then run \"clusterctl invite stick --help\"."
 }
@@ -88,7 +88,7 @@ read_sources() {
 unpack_programs() {
   cd "$work"
   step 'Downloading ClusterOS.' apt-get download --quiet clusteros libatomic1 ||
-    fail 'cannot download and verify ClusterOS; nothing was changed' 'fix the problem above, and run the same line again'
+    fail 'cannot download and verify ClusterOS; nothing was changed' 'fix the problem above, and run the same command again'
   for deb in *.deb; do dpkg-deb --extract "$deb" root; done
   mv ./*.deb cache/archives
   cd /
@@ -99,7 +99,7 @@ add_tailscale_source() {
   system=$(. /etc/os-release && if [ -n "${UBUNTU_CODENAME-}" ]; then echo "ubuntu/$UBUNTU_CODENAME"; else echo "debian/${DEBIAN_CODENAME:-$VERSION_CODENAME}"; fi)
   keyring=/usr/share/keyrings/tailscale-archive-keyring.gpg
   curl -fsSL -o "$work/tailscale.gpg" "$tailscale_url/$system.noarmor.gpg" ||
-    fail "cannot download Tailscale's key; nothing was changed" 'install Tailscale yourself (tailscale.com/download), and run the same line again'
+    fail "cannot download Tailscale's key; nothing was changed" 'install Tailscale yourself (tailscale.com/download), and run the same command again'
   install -m 644 "$work/tailscale.gpg" "$keyring"
   echo "deb [signed-by=$keyring] $tailscale_url/${system%/*} ${system#*/} main" | tee "$work/sources/tailscale.list" >/etc/apt/sources.list.d/tailscale.list
   step "Reading Tailscale's package list." apt-get update --quiet || say 'warning: some apt sources cannot be used'
@@ -110,7 +110,7 @@ install_packages() {
   [ -z "$(dpkg --audit; ls /var/lib/dpkg/updates)" ] || step 'Finishing an interrupted installation.' dpkg --configure --pending --force-confold || true
   step "Installing $*." apt-get install --yes --quiet --no-install-recommends "$removal" --fix-broken \
     -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@" ||
-    fail 'cannot install the packages' 'fix the problem above, and run the same line again'
+    fail 'cannot install the packages' 'fix the problem above, and run the same command again'
   say 'The packages are installed.'
 }
 
@@ -169,7 +169,7 @@ main() {
     *) usage >&2; exit 2 ;;
   esac
   export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-  [ "$(id -u)" = 0 ] || fail 'only root can install ClusterOS' 'run "sudo -i", and then the same line again'
+  [ "$(id -u)" = 0 ] || fail 'only root can install ClusterOS' 'run "sudo -i", and then the same command again'
   case $(has apt-get && dpkg --print-architecture) in
     amd64 | arm64) ;;
     *) fail 'ClusterOS needs Debian or Ubuntu on amd64 or arm64' 'install one of them, or use the ClusterOS image' ;;

@@ -191,7 +191,7 @@ await endWithBuildError(async () => {
   handler = handlerFor(out);
   server.ref();
   console.log(`
-Serving the release at ${url}. Run this line as root on the first machine. Without Tailscale, add --no-tailscale:
+Serving the release at ${url}. Run this command as root on the first machine. Without Tailscale, add --no-tailscale at its end:
 
 ${installLine({ url, sha256: await sumOf(join(out, 'install.sh')) }, 'init')}
 

@@ -163,7 +163,7 @@ export async function slurmPackage(
       Provides: slurmPackages.map(name => `${name} (= ${sources.version})`).join(', '),
       ...supportFields(shipped.slurm, sources.debianVersions),
     },
-    summary: 'the SLURM that all members of a ClusterOS cluster run',
+    summary: 'the SLURM that all machines of a ClusterOS cluster run',
     description: [
       "Built from Debian 13's source, with a private PMIx and our own security patches.\n Contains only the programs. The ClusterOS agent configures and starts them.",
     ],

@@ -98,7 +98,7 @@ export class Agent {
       await this.until(() => false, handOverPauseMs);
     }
     await this.#reconciler.stop();
-    this.events.report('agent.stopping', 'stopping; notifying the other members');
+    this.events.report('agent.stopping', 'stopping; notifying the other machines');
     this.#context.membershipQueue.submit({ kind: 'leave' });
     await this.until(() => false, leaveGraceMs);
     await this.close();

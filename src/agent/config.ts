@@ -45,23 +45,23 @@ const ownSettings = {
     .min(1, 'must not be empty')
     .max(253, 'must be at most 253 characters')
     .default(() => hostname())
-    .describe('Name of this member. It cannot be changed after the first start.'),
+    .describe('Name of this machine. It cannot be changed after the first start.'),
   clusterName: z
     .string()
     .regex(/^[a-z0-9][a-z0-9-]{0,38}$/, 'must be 1 to 39 lower-case letters, digits and dashes')
     .default('lab')
-    .describe('Cluster name to use if this node creates a new cluster.'),
+    .describe('Cluster name to use if this machine creates a new cluster.'),
   bind: hostPort
     .default(() => `${ownAddress()}:${peerPort}`)
     .describe('Listen address for connections from other agents. Defaults to the current tailnet address.'),
   peers: z
     .array(hostPort)
     .default([])
-    .describe('Addresses of other members, in addition to those found on the tailnet.'),
+    .describe('Addresses of other machines, in addition to those found on the tailnet.'),
   tags: tags
     .default({})
     .describe(
-      'The tags with which this member joins, such as `{site: north}`. Later, they are in the configuration. As an environment variable: `site=north,rack=3`.',
+      'The tags with which this machine joins, such as `{site: north}`. Later, they are in the configuration. As an environment variable: `site=north,rack=3`.',
     ),
   kind: z
     .enum(['auto', ...kinds], { error: `must be ${kinds.join(', ')} or auto` })
@@ -69,14 +69,16 @@ const ownSettings = {
     .describe(
       '`workstation` or `laptop` if somebody sits at this machine. Sets the tag `kind` when it joins.',
     ),
-  dataDir: path.default('/var/lib/clusteros').describe('Folder for the node identity, log and member table.'),
+  dataDir: path
+    .default('/var/lib/clusteros')
+    .describe('Folder for the machine identity, log and membership table.'),
   clusterKey: path.default(defaultKeyFile).describe('Path to the cluster key file (mode 0600).'),
   bootstrap: z
     .string()
     .regex(/^(auto|join|expect:[1-9]\d{0,2})$/, 'must be auto, join or expect:N')
     .default('auto')
     .describe(
-      'When to create a cluster: `auto` (if no peers are found), `join` (never) or `expect:N` (when N nodes are present).',
+      'When to create a cluster: `auto` (if no peers are found), `join` (never) or `expect:N` (when N machines are present).',
     ),
   'admin.socket': path.default('/run/clusteros/agent.sock').describe('Unix socket for clusterctl.'),
   'http.enabled': toggle.describe(

@@ -98,6 +98,6 @@ function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: Clus
   // Ignore a numeric suffix, because the leader appends one if a name is already taken.
   if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
   throw usageError(
-    `the setting "name" is ${name}, but this member is already named ${present}. Change the setting back, start the agent, and run "clusterctl member rename ${present} ${nodeNameFrom(name)}"`,
+    `the setting "name" is ${name}, but this machine is already named ${present}. Change the setting back, start the agent, and run "clusterctl member rename ${present} ${nodeNameFrom(name)}"`,
   );
 }

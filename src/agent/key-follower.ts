@@ -38,7 +38,9 @@ export class KeyFollower {
       throw new Error('two peers offered different cluster keys');
     }
     if (agent.leadership.leader !== '' && !keys.hasTicket)
-      throw new Error('the peer offered a different cluster key, but this node already has the current key');
+      throw new Error(
+        'the peer offered a different cluster key, but this machine already has the current key',
+      );
     keys.try(key);
     this.#endTrial = setTimer(keyTrialMs, () => this.#revert());
   }
@@ -79,14 +81,14 @@ export class KeyFollower {
       if (!isRight || !hasLeader || !agent.isAdmitted(agent.options.id)) return;
       this.#endTrial();
       await this.#switchTo(keys.current);
-      agent.events.report('key.changed', 'this node received the cluster key');
+      agent.events.report('key.changed', 'this machine received the cluster key');
       return;
     }
     if (wanted === undefined ? !keys.hasTicket : wanted === keys.id) return;
     const next = wanted === undefined ? undefined : keys.expected(wanted);
     if (next) {
       await this.#switchTo(next);
-      agent.events.report('key.changed', 'this node now uses the new cluster key');
+      agent.events.report('key.changed', 'this machine now uses the new cluster key');
     }
     // Do not request the key while there is no leader, because this node's cluster state may be stale and refer to an old key.
     else if (hasLeader) await this.#ask();

@@ -23,8 +23,8 @@ Exit codes:
   1    failure
   2    invalid usage or settings
   3    "node-agent status" found no running agent
-  4    permission denied, or this node cannot join: its cluster key was rejected,
-       the node was removed, the agent is too old, or the identity is a duplicate`,
+  4    permission denied, or this machine cannot join: its cluster key was rejected,
+       the machine was removed, the agent is too old, or the identity is a duplicate`,
   );
 
 withSettings(program.command('start'))
@@ -46,7 +46,7 @@ withSettings(program.command('init'))
   });
 
 withSettings(program.command('info'))
-  .description('Show the node identity, the settings and where each setting comes from')
+  .description('Show the machine identity, the settings and where each setting comes from')
   .option('-o, --output <FORMAT>', 'output format: table or json', formatFrom, 'table')
   .action(async flags => {
     const { info, infoText } = await import('./commands/info.ts');
@@ -85,8 +85,10 @@ withSettings(program.command('doctor'))
   });
 
 withSettings(program.command('recover'))
-  .description('Create a new cluster from this node if a majority of the voters have been permanently lost')
-  .requiredOption('--from-this-node', 'recover from the state on this node (stop the agent first)')
+  .description(
+    'Create a new cluster from this machine if a majority of the voters have been permanently lost',
+  )
+  .requiredOption('--from-this-node', 'recover from the state on this machine (stop the agent first)')
   .option('--dry-run', 'show what would happen, without changing anything')
   .option('--yes', 'do not ask for confirmation')
   .action(async flags => {

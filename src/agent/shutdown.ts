@@ -89,6 +89,6 @@ function voteLeft(view: ClusterView, own: ViewNode): readonly Work[] {
   const hasHeir = othersThatStay(view).some(({ standing }) => standing !== 'observer');
   const isNeeded = voters.length < 3 && voters.includes(own);
   return isNeeded && hasHeir
-    ? [{ text: 'this member still has the only vote', isKnown: false, isRole: true }]
+    ? [{ text: 'this machine still has the only vote', isKnown: false, isRole: true }]
     : [];
 }

@@ -172,9 +172,9 @@ export function summaryOf({
   if (!worst) return { summary: 'No problems found.', fix: '', others: [] };
   const textOf = ({ name, detail }: Check) => {
     const consequences = causes.filter(({ check }) => check === name).flatMap(each => each.consequences);
-    // The `members` check needs no prefix, because its message already begins with the member's name.
+    // The `machines` check needs no prefix, because its message already begins with the member's name.
     return [
-      name === 'members' ? detail : `${name}: ${detail}`,
+      name === 'machines' ? detail : `${name}: ${detail}`,
       ...consequences.slice(0, consequencesMax),
     ].join('; ');
   };

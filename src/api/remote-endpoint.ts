@@ -12,7 +12,7 @@ const reasons: Readonly<Record<string, string>> = {
   EAI_AGAIN: unknownName,
   ABORT_ERR: 'no response',
   ECONNREFUSED:
-    'not accepting connections from other computers: run "clusterctl user access grant" on a member first',
+    'not accepting connections from other computers: run "clusterctl user access grant" on a machine of the cluster first',
 };
 
 /**

@@ -43,7 +43,7 @@ interface Flags {
 
 const program = newProgram(
   'cluster-os-install',
-  'Install the system from this USB stick to a disk in this machine. The disk then boots without the stick, in UEFI or BIOS mode. The installation copies the settings and keys in /etc/clusteros, but not the node identity, so the installed system joins as a new node. Everything on the disk is erased.',
+  'Install the system from this USB stick to a disk in this machine. The disk then boots without the stick, in UEFI or BIOS mode. The installation copies the settings and keys in /etc/clusteros, but not the machine identity, so the installed system joins as a new machine. Everything on the disk is erased.',
   `
 Examples:
   cluster-os-install --list
@@ -194,7 +194,7 @@ async function confirm(
 function doneText(path: string): string {
   return [
     `${path} is ready. Run "poweroff", remove the stick, and switch the machine on.`,
-    'The installed system is a new node, with its own machine-id, SSH host keys and node identity. It will sign in to the tailnet with the settings in /etc/clusteros/tailscale.env.',
+    'The installed system has its own machine-id, SSH host keys and identity in the cluster. It will sign in to the tailnet with the settings in /etc/clusteros/tailscale.env.',
     'If the stick used a single-use auth key to sign in, set a new TAILSCALE_AUTHKEY on the installed system. To check the installed system, run "node-agent doctor" on it.',
     'The installation log is in /var/log/cluster-os-install.log on the disk.',
   ].join('\n');

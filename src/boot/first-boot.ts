@@ -7,7 +7,7 @@ import { createIdentity } from './first-boot/identity.ts';
 
 const program = newProgram(
   'first-boot',
-  "Initialise this machine on its first boot: create the machine-id and SSH host keys, and replace the image's default host name. If the disk comes from another machine, move the old identity aside and join as a new node.",
+  "Initialise this machine on its first boot: create the machine-id and SSH host keys, and replace the image's default host name. If the disk comes from another machine, move the old identity aside and join as a new machine.",
   `
 Replaces a default host name, such as "debian", with "name" from node.yaml or
 TAILSCALE_HOSTNAME from tailscale.env. If neither is set, the new name is
@@ -21,7 +21,7 @@ Exit codes:
   4    permission denied`,
 )
   .option('--dry-run', 'show what would be done, without changing anything')
-  .option('--adopt', 'keep the identity stored on this disk; use this when moving a node to new hardware');
+  .option('--adopt', 'keep the identity stored on this disk; use this when moving a machine to new hardware');
 
 async function main(): Promise<number> {
   program.parse();

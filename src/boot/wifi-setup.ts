@@ -90,8 +90,8 @@ withPlaces(program.command('set'))
   )
   .option('--yes', 'do not ask for confirmation')
   .option('--socket <PATH>', 'path to the tailscaled socket', defaultSocket)
-  .option('--tag <TAG>', 'tag that identifies the other members', 'tag:cluster')
-  .option('--port <PORT>', 'port on which the other members listen', String(peerPortDefault))
+  .option('--tag <TAG>', 'tag that identifies the other machines', 'tag:cluster')
+  .option('--port <PORT>', 'port on which the other machines listen', String(peerPortDefault))
   .action(async (flags: PlaceFlags & SetFlags) => {
     const text = flags.file === '-' ? await textOf(process.stdin) : await readPrivateFile(flags.file, false);
     const source = flags.file === '-' ? 'standard input' : flags.file;

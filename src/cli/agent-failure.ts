@@ -18,7 +18,7 @@ const notFoundHints: Readonly<Record<string, string>> = {
 const unavailableHints: Readonly<Record<string, string>> = {
   'no-quorum': 'run "clusterctl status" to see which voters are unreachable',
   'no-leader': 'run "clusterctl status" to see which voters are unreachable',
-  unreachable: 'run "clusterctl members" to see the state of each member',
+  unreachable: 'run "clusterctl members" to see the state of each machine',
 };
 
 /** Converts an error from the agent at `endpoint` to a user-facing error. */
@@ -34,7 +34,7 @@ export function agentFailure(
       return code === 'no-member'
         ? new CliError(
             exitCode.noAgent,
-            `cannot reach any member of the cluster (${detail})`,
+            `cannot reach any machine of the cluster (${detail})`,
             'run "tailscale status" on this computer to check its connection',
           )
         : new CliError(exitCode.noAgent, `cannot reach ${agent} (${detail})`, noAgentHint(endpoint));

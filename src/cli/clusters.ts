@@ -41,6 +41,6 @@ export function endpointOf({ clusters }: Clusters, name: string): string {
   const members = Object.hasOwn(clusters, name) ? clusters[name] : undefined;
   if (members) return `tcp:${members.join(',')}`;
   const known = Object.keys(clusters).join(', ');
-  const fix = `run "clusterctl cluster add ${name} MEMBER", where MEMBER is the Tailscale name of any member`;
+  const fix = `run "clusterctl cluster add ${name} MACHINE", where MACHINE is the Tailscale name of any machine`;
   throw usageError(`unknown cluster "${name}"`, known === '' ? fix : `use one of ${known}, or ${fix}`);
 }

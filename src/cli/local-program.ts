@@ -18,7 +18,11 @@ export function runLocal(
         if (!error) resolve(stdout);
         else if (error.code === 'ENOENT')
           reject(
-            new CliError(exitCode.failed, `${program} is not installed here`, 'run this command on a member'),
+            new CliError(
+              exitCode.failed,
+              `${program} is not installed here`,
+              'run this command on a machine of the cluster',
+            ),
           );
         else if (error.killed)
           reject(

@@ -19,7 +19,7 @@ const examples = `Examples:
 
 Examples for an administrator:
   clusterctl status                               # check the health of the cluster
-  clusterctl members                              # list the members
+  clusterctl members                              # list the machines
   clusterctl user add ada --ssh-key ada.pub       # give a person an account
   clusterctl invite                               # print the line that adds a machine
 `;

@@ -24,7 +24,7 @@ type ClusterDecision =
   | { readonly kind: 'conflict'; readonly other: string; readonly text: string };
 
 const keepOneCluster =
-  'Choose which cluster to keep. On each node of the other cluster, stop the agent, move its data folder aside, and start the agent again';
+  'Choose which cluster to keep. On each machine of the other cluster, stop the agent, move its data folder aside, and start the agent again';
 
 /** True if a cluster has only its founder and no roles. It can then join a preferred cluster, which a second node would prevent. */
 export const mayStillYield = ({ nodes, removed, assignments }: ClusterState): boolean =>
@@ -130,12 +130,12 @@ export class Discovery {
     if (existing)
       return existing.alive
         ? `waiting to be admitted to ${existing.name}'s cluster (${existing.clusterId})`
-        : `waiting for ${existing.name}, a member of cluster ${existing.clusterId}, to respond`;
+        : `waiting for ${existing.name}, a machine of cluster ${existing.clusterId}, to respond`;
     if (this.#policy.kind === 'found') return undefined;
     if (this.#policy.kind === 'join') return 'waiting for an existing cluster (bootstrap is "join")';
     const fresh = this.#newNodes();
     if (this.#policy.kind === 'expect' && fresh.length < this.#policy.nodes)
-      return `waiting for ${this.#policy.nodes} new nodes, ${fresh.length} found so far (bootstrap is "expect")`;
+      return `waiting for ${this.#policy.nodes} new machines, ${fresh.length} found so far (bootstrap is "expect")`;
     const aloneMs = others.length === 0 && this.#awaitsStrangers ? aloneMaxMs : 0;
     if (nowMs < Math.max(this.#lookingSinceMs + aloneMs, this.#stableSinceMs + discoveryWindowMs))
       return 'looking for peers';
@@ -171,7 +171,7 @@ export class Discovery {
       this.#yieldAtMs = yieldAtMs;
       if (!successor || yieldAtMs < Number.POSITIVE_INFINITY) return { kind: 'stay' };
       const { name, clusterId: other } = successor;
-      const text = `${name} belongs to cluster ${other}, which an operator recovered from this node's cluster (${own}), but ${own} still has a leader`;
+      const text = `${name} belongs to cluster ${other}, which an operator recovered from this machine's cluster (${own}), but ${own} still has a leader`;
       return { kind: 'conflict', other, text: `${text}. ${keepOneCluster}` };
     }
     const [rival] = others
@@ -187,7 +187,7 @@ export class Discovery {
         id => id === this.#id || this.#members.some(each => each.id === id && each.clusterId === other),
       );
     if (assignments.length > 0 || !isIdle) {
-      const text = `${name} belongs to cluster ${other}, but this node belongs to cluster ${own}. Both clusters use the same cluster key`;
+      const text = `${name} belongs to cluster ${other}, but this machine belongs to cluster ${own}. Both clusters use the same cluster key`;
       return { kind: 'conflict', other, text: `${text}. ${keepOneCluster}` };
     }
     return this.#isPreferred(other, own) ? { kind: 'leave', inFavourOf: other } : { kind: 'stay' };

@@ -208,7 +208,7 @@ export class Election {
         : message.clusterId === own;
     if (!isAccepted) {
       if (own === '' || this.#discovery.isRelated(own, state.recoveries, from, message.clusterId)) return;
-      const text = `${sender} belongs to cluster ${message.clusterId}, but this node belongs to cluster ${own}`;
+      const text = `${sender} belongs to cluster ${message.clusterId}, but this machine belongs to cluster ${own}`;
       this.#notices.conflict('foreign-cluster', message.clusterId, text);
       return;
     }
@@ -268,7 +268,7 @@ export class Election {
     try {
       content = snapshotContent(snapshot.text);
     } catch (error) {
-      this.#notices.news('waiting', `${(error as Error).message}: upgrade ClusterOS on this node`);
+      this.#notices.news('waiting', `${(error as Error).message}: upgrade ClusterOS on this machine`);
       return;
     }
     if (!this.raft.replica.install(clusterId, snapshot, content.configuration)) return;
@@ -354,7 +354,7 @@ export class Election {
     for (const { to, message } of sends) {
       this.#effects.push({ kind: 'send', to, message });
       if (message.kind !== 'log-lost') continue;
-      const text = `${this.#discovery.nameOf(to)} has lost log entries that it had acknowledged, so its agent has stopped. To let it join again as a new node, move its data folder aside and start the agent`;
+      const text = `${this.#discovery.nameOf(to)} has lost log entries that it had acknowledged, so its agent has stopped. To let it join again with a new identity, move its data folder aside and start the agent`;
       this.#notices.conflict('log-lost', to, text);
     }
     const refusals = this.#apply(committed);

@@ -5,7 +5,7 @@ import { isQuorum } from './quorum.ts';
 import type { Raft } from './raft.ts';
 
 const again =
-  'To let this machine join again as a new node, move its data folder aside, check that it has the current cluster key or a ticket, and start the agent';
+  'To let this machine join again with a new identity, move its data folder aside, check that it has the current cluster key or a ticket, and start the agent';
 
 /**
  * Returns the reason this node must stop, or undefined if it may continue.
@@ -23,7 +23,7 @@ export function expulsionOf(
 ): Extract<ElectionEffect, { kind: 'expelled' }> | undefined {
   if (lostFrom !== undefined) {
     const text = `${name} has lost previously acknowledged log entries for cluster ${clusterName}, starting at entry ${lostFrom}`;
-    const cause = 'Its disk lost data or was restored to an older state, so the node must not vote';
+    const cause = 'Its disk lost data or was restored to an older state, so the machine must not vote';
     return { kind: 'expelled', reason: 'log-lost', text: `${text}. ${cause}. ${again}` };
   }
   if (needed > clusterVersion) {

@@ -49,7 +49,7 @@ function unsealed(line: string): unknown {
 }
 
 const fix =
-  'this node must not vote with an incomplete log. Stop the agent, move the data folder aside, and start the agent again. The machine then joins as a new node';
+  'this machine must not vote with an incomplete log. Stop the agent, move the data folder aside, and start the agent again. The machine then joins with a new identity';
 
 /**
  * Opens the log in `folder`. Only one process can have the log open at a time. A marker file outside the folder records that a log was

@@ -32,14 +32,14 @@ export function rejectionReason(
   // New nodes send these messages in order to join. The messages are safe to accept from any node, because they cannot change a term or a
   // vote. However, if approval is required, only members are allowed to read the log, because it contains encrypted secrets.
   if (message.kind === 'fetch-request' || message.kind === 'snapshot-request')
-    return isStranger && state.approval.required ? 'the sender is not a member' : '';
+    return isStranger && state.approval.required ? 'the sender is not in the cluster' : '';
   if (Object.hasOwn(state.removed, from)) return 'the sender was removed from the cluster';
   // The local member list may be incomplete in two cases: this node has not yet applied its own admission entry, or it has been without a
   // leader for a long time. The second case does not apply to a sole voter, which has every committed entry.
   const isOutdated =
     !Object.hasOwn(state.nodes, raft.id) ||
     (leaderlessForMs >= strangerTrustMs && !isQuorum(raft.configuration, new Set([raft.id])));
-  if (isStranger && !isOutdated) return 'the sender is not a member';
+  if (isStranger && !isOutdated) return 'the sender is not in the cluster';
   if (!isOutdated && isImpostor(from, message, raft, nowMs)) return 'the sender is not a voter';
   return contradictionIn(message, raft);
 }
@@ -68,7 +68,7 @@ function contradictionIn(message: ElectionMessage, raft: Raft): string {
     return `the sender also claims to be the leader of term ${term}`;
   // A running node has its log in memory, so it can lose entries only while it is down. The leader then finds the gap at once.
   if (message.kind === 'log-lost' && raft.replica.hasMatchedLeader)
-    return "this node's log has matched a leader's log since the node started";
+    return "this machine's log has matched a leader's log since the machine started";
   if (message.kind === 'append-reply' && message.matchIndex > lastIndex && message.term === term)
     return `the sender acknowledged entry ${message.matchIndex}, which does not exist`;
   if (message.kind === 'append-request' || message.kind === 'fetch-reply') {

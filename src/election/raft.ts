@@ -118,7 +118,7 @@ export class Raft {
   /** Creates a cluster with this node as its leader and only voter. This node must not belong to a cluster yet. */
   found(clusterId: string, first: readonly Command[], nowMs: number): void {
     if (this.clusterId !== '' || this.lastIndex > 0)
-      throw new Error('raft: cannot create a cluster: this node already belongs to one');
+      throw new Error('raft: cannot create a cluster: this machine already belongs to one');
     this.replica.found(clusterId);
     const configuration: Configuration = { voters: [this.id], outgoing: [], learners: [] };
     this.replica.append({ kind: 'configuration', configuration });

@@ -29,7 +29,7 @@ export interface RecoveryPlan {
  */
 export function planRecovery(saved: Saved, node: string, clusterId: string, atMs: number): RecoveryPlan {
   if (saved.clusterId === '')
-    throw new Error('this node does not belong to a cluster, so there is nothing to recover');
+    throw new Error('this machine does not belong to a cluster, so there is nothing to recover');
   const state = stateIn(saved);
   if (state.clusterVersion > clusterVersionMax)
     throw new Error(
@@ -37,7 +37,7 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
     );
   if (!Object.hasOwn(state.nodes, node))
     throw new Error(
-      'this node is not a cluster member according to its own log: run "node-agent recover --from-this-node" on another node',
+      'this machine is not in the cluster according to its own log: run "node-agent recover --from-this-node" on another machine',
     );
   const lastIndex = saved.base.index + saved.entries.length;
   const index = lastIndex + recoveryIndexGap;

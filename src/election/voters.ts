@@ -203,11 +203,11 @@ export function explainVoter(
   if (!node) return 'not admitted to the cluster';
   const seconds = Math.round(node.forMs / 1000);
   const parts: string[] = [];
-  if (node.override !== undefined) parts.push(`an operator set this node to ${node.override} vote`);
+  if (node.override !== undefined) parts.push(`an operator set this machine to ${node.override} vote`);
   if (!node.alive) parts.push(`silent for ${seconds} s`);
   else if (node.problem !== '')
     parts.push(`${textOfProblem[node.problem] ?? node.problem} (for ${seconds} s)`);
-  if (node.weakLink !== '') parts.push(`${node.weakLink} connection, so other nodes are preferred`);
+  if (node.weakLink !== '') parts.push(`${node.weakLink} connection, so other machines are preferred`);
   if (present.voters.includes(id)) {
     if (node.override === 'never' || node.problem !== '' || !node.alive)
       parts.push('will be replaced once a healthy, up-to-date learner is available');

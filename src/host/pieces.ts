@@ -25,7 +25,7 @@ export async function fromPieces(ask: (offset: number) => Promise<Piece | undefi
   const pieces: Buffer[] = [];
   while (pieces.length < piecesMax) {
     const piece = await ask(pieces.length * pieceBytes);
-    if (!piece) throw new Error('the member that has it did not send it');
+    if (!piece) throw new Error('the machine that has it did not send it');
     pieces.push(Buffer.from(piece.content, 'base64'));
     if (!piece.isLast) continue;
     const content = Buffer.concat(pieces);

@@ -30,7 +30,9 @@ export async function runChecked(
 ): Promise<string> {
   const outcome = await host.run(program, args, { timeoutMs: defaultTimeoutMs, ...options });
   if (accepted.includes(outcome.exitCode) || isHarmless?.(outcome)) return outcome.stdout;
-  const detail = `"${program} ${args.slice(0, 2).join(' ')}" failed: ${outcome.stderr}`;
+  const cause =
+    outcome.stderr.trim() === '' ? `exit code ${outcome.exitCode}, without a message` : outcome.stderr;
+  const detail = `"${program} ${args.slice(0, 2).join(' ')}" failed: ${cause}`;
   const error = explain?.(outcome) ?? unexpected(detail, { hasWaited: true });
   if (outcome.hasTimedOut) error.cause = timeout;
   throw error;

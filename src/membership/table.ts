@@ -105,7 +105,7 @@ export class Table {
   /** This node's own record. */
   self(): MemberRecord {
     const record = this.#records.get(this.id);
-    if (!record) throw new Error('membership: this node has no record of itself');
+    if (!record) throw new Error('membership: this machine has no record of itself');
     return record;
   }
 

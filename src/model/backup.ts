@@ -31,12 +31,12 @@ export const backupSettingsShape = z.strictObject({
   member: z
     .string()
     .default('')
-    .describe('The member that makes the backups. If empty, any storage member does.'),
+    .describe('The machine that makes the backups. If empty, any storage machine does.'),
   at: z
     .string()
     .regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'must be a time such as 02:00')
     .default('02:00')
-    .describe("When to start, in that member's time zone."),
+    .describe("When to start, in that machine's time zone."),
   sinceMs: z.int().default(0).describe('When the repository was chosen. ClusterOS sets this value.'),
   restoredFrom: z
     .array(z.string())

@@ -10,8 +10,8 @@ const resources = {
   turn: 'the turn to reboot',
   /** An operation that holds this alone may stop the machine. */
   uptime: 'the machine',
-  membership: 'the member',
-  name: 'the name of the member',
+  membership: 'the machine',
+  name: 'the name of the machine',
 } as const;
 
 interface Claim {

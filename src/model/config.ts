@@ -44,7 +44,7 @@ export const configShape = z.strictObject({
   aptSources: packagesShape.shape.sources,
   gpuDrivers: packagesShape.shape.gpuDrivers,
   release: packagesShape.shape.release,
-  members: membersShape.default({}).describe('The tags of each member, by its name.'),
+  members: membersShape.default({}).describe('The tags of each machine, by its name.'),
   slurm: slurmShape.prefault({}).describe('Partitions, accounting and other settings of SLURM.'),
   k3s: k3sFields
     .check(({ value, issues }) => {
@@ -67,7 +67,7 @@ export const configShape = z.strictObject({
     .pick({ format: true, heartbeat: true })
     .prefault({})
     .describe('Notifications. `clusterctl cluster notify set` stores the address of the webhook.'),
-  firewall: firewallShape.prefault({}).describe('The firewall of the members.'),
+  firewall: firewallShape.prefault({}).describe('The firewall of the machines.'),
 });
 
 export type ClusterConfig = z.output<typeof configShape>;

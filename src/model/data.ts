@@ -25,10 +25,10 @@ const folder = z.strictObject({
     // It is written to a systemd unit, so it must not contain white space, or a % that systemd would expand.
     .regex(
       /^[A-Za-z0-9][\w.-]*:(\/|(\/(?!\.\.?(\/|$))[\w.@+-]+)+)$/,
-      'must be a member or an NFS server, and a path without spaces, such as atlas:/mnt/raid',
+      'must be a machine or an NFS server, and a path without spaces, such as atlas:/mnt/raid',
     )
-    .describe('`MEMBER:/PATH` (a folder of a member) or `SERVER:/PATH` (an export of an NFS server).'),
-  readOnly: z.boolean().default(false).describe('Whether nobody can change the files through this folder.'),
+    .describe('`MACHINE:/PATH` (a folder of a machine) or `SERVER:/PATH` (an export of an NFS server).'),
+  readOnly: z.boolean().default(false).describe('Whether the folder is read-only.'),
 });
 
 /** The file system that had a member's folder when it was added. `id` is its UUID, or else its source, such as the name in a ZFS pool. */
@@ -46,7 +46,7 @@ export const dataShape = z.strictObject({
     .array(folder)
     .max(foldersMax)
     .default([])
-    .describe('Large folders that all members mount below `/cluster-data`. They are in no backup.'),
+    .describe('Large folders that all machines mount below `/cluster-data`. They are in no backup.'),
 });
 
 export const storedDataShape = z.strictObject({

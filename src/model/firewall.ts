@@ -16,7 +16,7 @@ export const firewallShape = z.strictObject({
     .max(trustedNetworksMax)
     .default([])
     .describe(
-      'Addresses and networks that may reach every port on the members, such as a login machine that is not a member.',
+      'Addresses and networks that may reach every port on the machines, such as a login machine that is not in the cluster.',
     ),
 });
 export type FirewallSettings = z.infer<typeof firewallShape>;

@@ -57,7 +57,7 @@ export const homeShape = z.strictObject({
   storage: storage
     .default('none')
     .describe(
-      'Where `/cluster` is stored: `none` (each member has its own), `replicated` (on two members), `SERVER:/PATH` (on an existing NFS server) or `/PATH` (in a file system that every member has mounted there).',
+      'Where `/cluster` is stored: `none` (each machine has its own), `replicated` (on two machines), `SERVER:/PATH` (on an existing NFS server) or `/PATH` (in a file system that every machine has mounted there).',
     ),
   moveFiles: z
     .boolean()

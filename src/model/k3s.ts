@@ -12,7 +12,7 @@ const ip = z.ipv4('expected an IPv4 address such as 10.43.0.10');
 const domain = z
   .string()
   .regex(/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/, 'expected a lowercase domain name such as cluster.local');
-const member = z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'expected a member name');
+const member = z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'expected a machine name');
 const tagName = z
   .string()
   .regex(/^[\p{L}\p{N}_.:/@-]{1,63}$/u, 'expected a tag of 1 to 63 letters, digits or . _ : / @ -');
@@ -22,7 +22,7 @@ const taint = z.strictObject({
   tags: z
     .record(tagName, tagValue)
     .default({})
-    .describe('Selects the members that have all of these tags. If empty, selects all members.'),
+    .describe('Selects the machines that have all of these tags. If empty, selects all machines.'),
   key: z
     .string()
     .regex(
@@ -44,20 +44,20 @@ export const k3sFields = z.strictObject({
     .literal(['auto', 1, 3, 5], 'expected auto, 1, 3 or 5')
     .default('auto')
     .describe(
-      'Number of servers: `auto`, 1, 3 or 5. `auto` means three if the cluster has at least three nodes, and one otherwise.',
+      'Number of servers: `auto`, 1, 3 or 5. `auto` means three if the cluster has at least three machines, and one otherwise.',
     ),
   roles: z
     .record(member, z.enum(['server', 'agent', 'none']))
     .default({})
     .describe(
-      'Roles by member name: `server`, `agent` or `none`. The leader chooses the roles of all other members.',
+      'Roles by machine name: `server`, `agent` or `none`. The leader chooses the roles of all other machines.',
     ),
   minimumVersion: z
     .string()
     .regex(/^(v1\.\d{1,3}\.\d{1,3})?$/, 'expected a version such as v1.33.13')
     .default('')
     .describe(
-      'Minimum k3s version required for a member to be assigned a role. If empty, any version is accepted.',
+      'Minimum k3s version required for a machine to be assigned a role. If empty, any version is accepted.',
     ),
   clusterCidr: cidr.default('10.42.0.0/16').describe('Address range for pods.'),
   serviceCidr: cidr.default('10.43.0.0/16').describe('Address range for services.'),
@@ -80,7 +80,7 @@ export const k3sFields = z.strictObject({
   embeddedRegistry: z
     .boolean()
     .default(false)
-    .describe('Whether to enable the k3s registry mirror, which shares container images between nodes.'),
+    .describe('Whether to enable the k3s registry mirror, which shares container images between machines.'),
   tlsSans: z
     .array(z.string().regex(/^[A-Za-z0-9.:-]{1,253}$/, 'expected a host name or IP address'))
     .max(32)
@@ -90,7 +90,7 @@ export const k3sFields = z.strictObject({
     .array(taint)
     .max(taintsMax)
     .default([])
-    .describe('Taints to apply to Kubernetes nodes, based on member tags.'),
+    .describe('Taints to apply to Kubernetes nodes, based on machine tags.'),
   snapshots: z
     .strictObject({
       schedule: z
@@ -160,7 +160,7 @@ export const k3sShape = k3sFields
     const { clusterCidr, serviceCidr, clusterDns } = value;
     for (const [path, range] of Object.entries({ clusterCidr, serviceCidr }))
       if (overlaps(range, tailnetRange))
-        refuse(path, `${range} overlaps ${tailnetRange}, the members' address range`);
+        refuse(path, `${range} overlaps ${tailnetRange}, the machines' address range`);
     if (overlaps(clusterCidr, serviceCidr))
       refuse('serviceCidr', `${serviceCidr} overlaps clusterCidr (${clusterCidr})`);
     if (!overlaps(serviceCidr, clusterDns))

@@ -27,11 +27,11 @@ const tags = z
   });
 
 export const membersShape = z.record(
-  z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'must be the name of a member'),
+  z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'must be the name of a machine'),
   z.strictObject({
     tags: tags
       .default({})
-      .describe('Labels such as `{site: north}`. Partitions, packages and shares select members by them.'),
+      .describe('Labels such as `{site: north}`. Partitions, packages and shares select machines by them.'),
   }),
 );
 export type MemberSettings = z.infer<typeof membersShape>;

@@ -17,7 +17,7 @@ const entry = z.strictObject({
   tags: z
     .record(z.string(), textual)
     .default({})
-    .describe('Only members with all these tags get the package.'),
+    .describe('Only machines with all these tags get the package.'),
 });
 const source = z.strictObject({
   name: z
@@ -41,15 +41,15 @@ export const packagesShape = z.strictObject({
     .array(z.preprocess(each => (typeof each === 'string' ? { name: each } : each), entry))
     .max(500)
     .default([])
-    .describe('Debian packages that members install.'),
-  sources: z.array(source).max(16).default([]).describe('Additional apt sources of all members.'),
+    .describe('Debian packages that machines install.'),
+  sources: z.array(source).max(16).default([]).describe('Additional apt sources of all machines.'),
   gpuDrivers: z
     .strictObject({
       url: source.shape.url.describe("Address of NVIDIA's repository, without the architecture."),
       key: source.shape.key.optional().describe('Its public key file, in base64.'),
     })
     .optional()
-    .describe('If set, each member installs the drivers for its GPUs.'),
+    .describe('If set, each machine installs the drivers for its GPUs.'),
   release: z
     .strictObject({
       url: z
@@ -59,7 +59,7 @@ export const packagesShape = z.strictObject({
       key: source.shape.key.describe('Its file `clusteros.gpg`, in base64.'),
     })
     .optional()
-    .describe('If set, the members get ClusterOS from this release. `clusterctl upgrade source` sets it.'),
+    .describe('If set, the machines get ClusterOS from this release. `clusterctl upgrade source` sets it.'),
 });
 
 export type PackageSettings = z.infer<typeof packagesShape>;

@@ -310,7 +310,7 @@ export function removalDisruption(view: ClusterView, id: string): Disruption | u
   if (isHere(node) && hasHeir) return moving;
   if (server.node !== id || (!isHere(node) && isStandbyCurrent && standby?.node !== id)) return undefined;
   return {
-    text: `${node.name} has the only current copy of the shared folders, and no other member can take it now`,
+    text: `${node.name} has the only current copy of the shared folders, and no other machine can take it now`,
     isPermanent: true,
   };
 }

@@ -1,6 +1,6 @@
 // The releases that can be members, and everything that differs between them. Pure.
 // AppArmor needs to be told about homes outside /home on every release that has it (controllers/health/sandboxes.ts).
-// The rows for Ubuntu come from its package lists, and have never run (docs/concepts.md, "What is tested").
+// The rows for Ubuntu come from its package lists, and have never run (docs/guarantees.md, "What is tested").
 
 export interface Release {
   /** Such as `ubuntu 24.04`. */

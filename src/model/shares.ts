@@ -13,7 +13,7 @@ const rule = z.strictObject({
   tags: z
     .record(z.string(), textual)
     .default({})
-    .describe('The rule applies to members with all these tags.'),
+    .describe('The rule applies to machines with all these tags.'),
   podCores: cores.describe('Cores for pods, as `nproc` counts them. Default: one physical core.'),
   podMemoryMib: mib.describe('Memory for pods. Default: 1024.'),
   desktopCores: cores.describe('Cores for the desktop of a workstation or laptop. Default: a quarter.'),

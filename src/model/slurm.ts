@@ -78,7 +78,7 @@ const accounting = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'If true, the accounting is turned on as soon as a member can run it. A member with MySQL cannot.',
+      'If true, the accounting is turned on as soon as a machine can run it. A machine with MySQL cannot.',
     ),
   keepMonths: z
     .int()
@@ -123,7 +123,7 @@ export const slurmShape = z.strictObject({
     .max(userLimitMax)
     .optional()
     .describe(
-      'Most GPUs that the running jobs of one user have together, unless `user set --max-gpus` gives her another limit. Needs accounting.',
+      'Maximum number of GPUs in all running jobs of one user, unless `user set --max-gpus` gives her another limit. Needs accounting.',
     ),
   memoryPerCpuMib: z
     .int()
@@ -131,14 +131,14 @@ export const slurmShape = z.strictObject({
     .max(memoryPerCpuMibMax)
     .default(0)
     .describe(
-      'Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a compute node has less than 1 GiB per CPU.',
+      'Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a machine has less than 1 GiB per CPU.',
     ),
   failoverSeconds: z
     .int()
     .min(failoverSecondsMin)
     .max(failoverSecondsMax)
     .default(failoverSecondsDefault)
-    .describe('How long the controller must be unreachable before another member takes over.'),
+    .describe('How long the controller must be unreachable before another machine takes over.'),
   keepJobsMinutes: z
     .int()
     .min(1)
@@ -240,7 +240,7 @@ function textsOf({
       accounts.enabled
         ? `: records kept for ${countText(accounts.keepMonths, 'month')}`
         : accounts.pending
-          ? ': as soon as a member can run it'
+          ? ': as soon as a machine can run it'
           : ': off',
     ],
     ...extra.map(line => [`${line} in slurm.conf`, ''] as const),

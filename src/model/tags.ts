@@ -9,7 +9,7 @@ export const hasTags = ({ tags }: Tagged, wanted: Tagged['tags']): boolean =>
 /** Describes the members that these tags select. */
 export function placeOf({ tags }: Tagged): string {
   const pairs = Object.entries(tags).map(pair => pair.join('='));
-  return pairs.length === 0 ? 'all members' : `members with ${pairs.join(' and ')}`;
+  return pairs.length === 0 ? 'all machines' : `machines with ${pairs.join(' and ')}`;
 }
 
 /** The values of the tag `kind`. */

@@ -37,7 +37,9 @@ export const upgradeSettingsShape = z.strictObject({
     .min(1)
     .max(48)
     .default(4)
-    .describe('Length of the window. No member begins its turn after that.'),
+    .describe(
+      'Length of the window. After the window has ended, the upgrade does not start on another machine.',
+    ),
   timeZone: z
     .string()
     .refine(isTimeZone, 'use a name such as Europe/Berlin')

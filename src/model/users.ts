@@ -70,27 +70,29 @@ const user = z
       .boolean()
       .optional()
       .describe(
-        'Whether a member gives this UID to an account of the same name that it had before, and to its files.',
+        'Whether a machine gives this UID to an account of the same name that it had before, and to its files.',
       ),
     renumberIn: z
       .array(
-        z.string().regex(/^[a-z0-9-]+:\/[^\p{Cc}]+$/u, 'must be a member and a folder, such as atlas:/data'),
+        z.string().regex(/^[a-z0-9-]+:\/[^\p{Cc}]+$/u, 'must be a machine and a folder, such as atlas:/data'),
       )
       .max(100)
       .optional()
-      .describe('Where files get the new UID besides the home and the usual places, as `MEMBER:FOLDER`.'),
+      .describe('Where files get the new UID besides the home and the usual places, as `MACHINE:FOLDER`.'),
     quota: quota.describe(
-      'Most space for the home in replicated folders, such as `100G`. Defaults to 80 % of the storage.',
+      'Maximum space for the home in replicated folders, such as `100G`. Defaults to 80 % of the storage.',
     ),
     shares: limit
       .min(1)
       .optional()
       .describe('Weight in fair share. A user with 2 is entitled to twice as much as the others.'),
-    maxJobs: limit.optional().describe('Most jobs that run at once.'),
-    maxCores: limit.optional().describe('Most cores that all running jobs have together.'),
+    maxJobs: limit.optional().describe('Maximum number of jobs that run at once.'),
+    maxCores: limit.optional().describe('Maximum number of cores in all running jobs of the user.'),
     maxGpus: limit
       .optional()
-      .describe('Most GPUs that all running jobs have together. Defaults to `slurm.maxGpusPerUser`.'),
+      .describe(
+        'Maximum number of GPUs in all running jobs of the user. Defaults to `slurm.maxGpusPerUser`.',
+      ),
     expires: z.iso
       .date('must be a date such as 2027-09-30')
       .refine(date => date >= '2000', 'must be a date such as 2027-09-30')
@@ -103,7 +105,7 @@ const group = z.strictObject({
   gid: id
     .optional()
     .describe(
-      'Group ID. Defaults to the next free ID. It is used only on members that do not have this group yet.',
+      'Group ID. Defaults to the next free ID. It is used only on machines that do not have this group yet.',
     ),
 });
 const project = z.strictObject({
@@ -116,12 +118,12 @@ const project = z.strictObject({
     .describe("The users who can change the project's files."),
   public: z.boolean().optional().describe("Whether all users can read the project's files."),
   quota: quota.describe(
-    'Most space for the project in replicated folders, such as `2T`. Defaults to 80 % of the storage.',
+    'Maximum space for the project in replicated folders, such as `2T`. Defaults to 80 % of the storage.',
   ),
 });
 export const usersShape = z.strictObject({
-  users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
-  groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all members.'),
+  users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all machines.'),
+  groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all machines.'),
   projects: z.array(project).max(groupsMax).default([]).describe('Folders that several users share.'),
   lastId: z
     .int()
@@ -307,7 +309,7 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
       each =>
         [
           `project ${each.name}`,
-          `${each.members.join(', ') || 'no members'}${each.quota ? `, quota ${each.quota}` : ''}${each.public ? ', readable by everybody' : ''}`,
+          `${each.members.join(', ') || 'no users'}${each.quota ? `, quota ${each.quota}` : ''}${each.public ? ', readable by everybody' : ''}`,
         ] as const,
     ),
   ]);
@@ -348,4 +350,4 @@ export function reusedId({ issued }: UserSettings, after: UserSettings): Refused
 export const takenIds = ({ issued }: UserSettings, after: UserSettings): readonly string[] =>
   accountsIn(after)
     .filter(({ name, id }) => (issued[id] ?? name) !== name)
-    .map(({ name, id }) => `give ${name} the ID ${id}, and so the files of ${issued[id]}`);
+    .map(({ name, id }) => `give ${name} the ID ${id}, which owns the files of ${issued[id]}`);

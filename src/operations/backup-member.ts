@@ -9,7 +9,7 @@ import { dayMs, type OperationContext, StepFailure } from './operation.ts';
 /** Resolves with the member, and with the version of the settings that it must have. @throws Error while it is offline */
 export function backupMember({ view }: OperationContext) {
   const runner = runnerIn(view());
-  if (!runner) throw new Error('the member that makes the backups is offline');
+  if (!runner) throw new Error('the machine that makes the backups is offline');
   return { runner, version: view().settings.backup?.version ?? 0 };
 }
 
@@ -22,7 +22,7 @@ export function memberOf({ view }: OperationContext, { id, node }: OperationView
   if (!runner || (!isHere(runner) && runner.awayMs >= runnerAwayMs))
     throw new StepFailure(
       'member-offline',
-      problemText('went-offline', { names: runner?.name ?? 'the member' }),
+      problemText('went-offline', { names: runner?.name ?? 'the machine' }),
     );
   return { runner, step: { version: view().settings.backup?.version ?? 0, operation: id } };
 }

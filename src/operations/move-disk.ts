@@ -9,7 +9,7 @@ import { hourMs, jobsLimitMs, type Sequence, StepFailure } from './operation.ts'
 
 function memberOf({ nodes }: ClusterView, id: string): ViewNode {
   const member = nodes.find(each => each.id === id);
-  if (!member) throw new StepFailure('node-removed', 'the member was removed');
+  if (!member) throw new StepFailure('node-removed', 'the machine was removed');
   return member;
 }
 

@@ -142,7 +142,7 @@ export const moveStorage: Sequence<'move-storage'> = {
         );
         const member = candidates.find(each => !isLaptop(each)) ?? candidates[0];
         if (member) await save({ move: { ...move, by: member.id } });
-        return 'choosing the member that copies the files';
+        return 'choosing the machine that copies the files';
       },
     },
     {

@@ -36,6 +36,6 @@ export const recoverDatastore: Sequence<'recover'> = {
   ],
   whyIrreversible: (_view, { steps }) =>
     steps[0]?.state === 'done'
-      ? 'the other servers may have lost their roles already. A recovery from another member or snapshot replaces this one'
+      ? 'the other servers may have lost their roles already. A recovery from another machine or snapshot replaces this one'
       : undefined,
 };

@@ -37,7 +37,7 @@ function workObstacle(context: OperationContext, operation: OperationOf<'remove'
   const view = context.view();
   const node = view.nodes.find(({ id }) => id === operation.node);
   if (!node) return undefined;
-  if (!isEvacuating(node)) return 'draining the member';
+  if (!isEvacuating(node)) return 'draining the machine';
   return kubernetesObstacle(view, node) ?? workLeft(view, context.services, node)[0]?.text;
 }
 
@@ -79,7 +79,7 @@ export const removeMember: Sequence<'remove'> = {
           present.length === 1 || nodes.some(each => isHere(each) && !present.includes(each.id));
         if (mayBeReplaced && waitedMs <= voterReplacedMs) {
           await commit({ kind: 'override-voter', node, override: 'never' });
-          return 'waiting for another member to become a voter';
+          return 'waiting for another machine to become a voter';
         }
         if (present.length > 1 && (obstacle === undefined || waitedMs <= rebootTimeoutMs)) return obstacle;
         if (present.length > 1)

@@ -14,7 +14,7 @@ export const renameMember: Sequence<'rename'> = {
       limitMs: jobsLimitMs,
       async run({ view, services }, { node: id }) {
         const node = view().nodes.find(each => each.id === id);
-        if (!node?.drain) return 'draining the member';
+        if (!node?.drain) return 'draining the machine';
         return kubernetesObstacle(view(), node) ?? workLeft(view(), services, node)[0]?.text;
       },
     },
@@ -24,7 +24,7 @@ export const renameMember: Sequence<'rename'> = {
       async run({ view, commit }, { node, spec: { name } }) {
         const holder = view().nodes.find(each => each.name === name);
         if (holder && holder.id !== node)
-          throw new StepFailure('name-taken', `another member is named ${name} now`);
+          throw new StepFailure('name-taken', `another machine is named ${name} now`);
         if (!holder) await commit({ kind: 'rename', node, name });
       },
     },
@@ -44,7 +44,7 @@ export const renameMember: Sequence<'rename'> = {
   ],
   whyIrreversible: ({ nodes }, { node, spec: { name } }) =>
     nodes.some(each => each.id === node && each.name === name)
-      ? 'the member has its new name already. Rename it again afterwards'
+      ? 'the machine has its new name already. Rename it again afterwards'
       : undefined,
 };
 

@@ -121,7 +121,7 @@ function Cluster({ route }: { readonly route: URL }) {
         {Date.now() - heardAtMs > staleMs && (
           <p id="stale" role="status">
             No data from the agent for {ago(heardAtMs)}. This page is out of date. Try connecting to another
-            member.
+            machine.
           </p>
         )}
         {overview && me ? (

@@ -40,7 +40,7 @@ export async function answerRequest(
 ): Promise<string> {
   if (!Object.hasOwn(memberRequests, name))
     throw new Error(
-      `unknown request "${name}": the member that sent it may be running a newer version of ClusterOS`,
+      `unknown request "${name}": the machine that sent it may be running a newer version of ClusterOS`,
     );
   const handle = handlers[name as RequestName] as ((...all: unknown[]) => Promise<unknown>) | undefined;
   if (!handle) throw new Error(`${name.split('.')[0]} is not enabled on this agent`);

@@ -37,7 +37,8 @@ const freeBytesMin = 2 * 2 ** 30;
 const clockOffsetMsMax = 120_000;
 /** Dynamic nodes came with this release. */
 const oldestSlurm = '22.05';
-const slurmFix = 'use the line from a release of ClusterOS, which installs the package clusteros-slurm';
+const slurmFix =
+  'use the setup command from a release of ClusterOS, which installs the package clusteros-slurm';
 export const clockFix = 'run "timedatectl set-ntp true", or set the time with "date -s"';
 
 /**
@@ -111,7 +112,8 @@ function conflictsOf(machine: Machine, cluster: ClusterFacts): readonly Finding[
   if (slurm !== '' && cluster.slurm !== '' && !accepts(cluster.slurm, slurm))
     found.push({
       why: `this machine has SLURM ${slurm}, which cannot join a cluster with SLURM ${cluster.slurm}`,
-      fix: slurm < cluster.slurm ? slurmFix : 'use the same release of the distribution as the other members',
+      fix:
+        slurm < cluster.slurm ? slurmFix : 'use the same release of the distribution as the other machines',
     });
   for (const account of renumberingFor(machine, cluster).fixed) {
     const { name, id, isLocal, database } = account;

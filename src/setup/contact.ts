@@ -13,7 +13,8 @@ import type { Problem } from '../boot/exit.ts';
 import { clockFix } from './checks.ts';
 
 const answerTimeoutMs = 5000;
-export const inviteFix = 'run "clusterctl invite" on a member, and use the line that it prints';
+export const inviteFix =
+  'run "clusterctl invite" on a machine of the cluster, and use the command that it prints';
 
 /** Asks the invitation's members whether its ticket is valid. Resolves with the current facts, or with the problem. */
 export async function describeCluster(
@@ -41,18 +42,18 @@ export async function describeCluster(
     if (removed)
       return {
         why: removed.detail,
-        fix: 'run "apt-get purge clusteros" to delete its old identity, and then the same line again',
+        fix: 'run "apt-get purge clusteros" to delete its old identity, and then the same command again',
       };
     // A member that still knows the ticket says why it refuses it.
     const told = errors.find(({ code }) => code === status.UNAUTHENTICATED);
     if (told) return { why: told.details, fix: inviteFix };
     if (refusals.some(({ reason }) => reason === 'old-key'))
-      return { why: "this node's ticket is invalid or has expired", fix: inviteFix };
+      return { why: "this machine's ticket is invalid or has expired", fix: inviteFix };
     if (refusals.some(({ reason }) => reason === 'clock'))
       return { why: "the clock differs from the cluster's by days", fix: clockFix };
     const fix =
-      'check that a member is on, that this machine is on the same network or tailnet, and that no firewall blocks the port';
-    return { why: `no member answers at ${peers.join(', ')}`, fix, isSilent: true };
+      'check that a machine of the cluster is on, that this machine is on the same network or tailnet, and that no firewall blocks the port';
+    return { why: `the cluster does not answer at ${peers.join(', ')}`, fix, isSilent: true };
   } finally {
     for (const client of clients) client.close();
   }

@@ -117,9 +117,7 @@ export class Enrolment {
   otherCluster(): readonly Finding[] {
     const { clusterId, clusterName } = this.membership ?? {};
     const isOther = this.#invitation !== undefined && this.#invitation.cluster.id !== clusterId;
-    return isOther
-      ? [{ why: `this machine is a member of another cluster, ${clusterName}`, fix: startOver }]
-      : [];
+    return isOther ? [{ why: `this machine is in another cluster, ${clusterName}`, fix: startOver }] : [];
   }
 
   /** Runs every check that is possible without changing the machine. @throws BootError for an invalid auth key */
@@ -142,7 +140,7 @@ export class Enrolment {
         : []),
       ...((await hasUfw(host))
         ? [
-            'add rules to ufw that let the members connect to this machine, and let new machines reach its agent',
+            'add rules to ufw that let the other machines connect to this one, and let new machines reach its agent',
           ]
         : []),
       ...renumbering.map(renumberingText),
@@ -243,7 +241,7 @@ export class Enrolment {
     }
     for (let attempt = 1; this.#invitation && attempt < contactAttemptsMax; attempt++) {
       if (!('isSilent' in (await describeCluster(this.#invitation, this.#config.values.dataDir)))) break;
-      say('Waiting for a member to answer.');
+      say('Waiting for the cluster to answer.');
       await host.pause(1000);
     }
     return true;
@@ -293,7 +291,9 @@ export class Enrolment {
         mode: 0o600,
       });
       await init(this.#config, true);
-      say(`Created the cluster key ${values.clusterKey}. Keep a copy: you need it to restore a backup.`);
+      say(
+        `Created the cluster key ${values.clusterKey}. Keep it secret: a machine that has it can join the cluster.`,
+      );
     }
     say('Starting the agent.');
     // This fails if the unit has never run, which leaves nothing to reset.

@@ -158,6 +158,10 @@ export async function undoSetup({ isLast, keepsPackages, say }: Departure): Prom
   });
   if (!keepsPackages) await removePackages(configDir, say);
   const state =
-    isLast && hasState ? [`${saved}: the cluster's key and state, which a restore of its backups needs`] : [];
+    isLast && hasState
+      ? [
+          `${saved}: the cluster's key and state. A file from "clusterctl backup export" can be restored only with this key`,
+        ]
+      : [];
   return [...(await placesOfFiles(isLast)), ...state];
 }

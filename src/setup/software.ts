@@ -8,7 +8,7 @@ import { mungeFault } from '../integrations/slurm/vulnerabilities.ts';
 import { storagePackages } from '../model/home.ts';
 import { sentenceOf, wordsOf } from '../model/problems/catalogue.ts';
 import { accountingPackages, jobPackages, localNames, mpiPackages } from '../model/releases.ts';
-import { messageOf } from '../model/service-error.ts';
+import { messageOf, ServiceError } from '../model/service-error.ts';
 import { shipped } from '../model/shipped.ts';
 import type { Finding } from './checks.ts';
 
@@ -99,6 +99,16 @@ async function removalsFor(host: Host, names: readonly string[]): Promise<readon
   return removed;
 }
 
+/** Says how to get the packages that apt has refused with `error`. */
+export function installFix(error: unknown, names: readonly string[]): string {
+  const install = `run "apt-get install --no-remove ${names.join(' ')}"`;
+  const isUnknown = error instanceof ServiceError && error.reason === 'unknown-package';
+  // A release lacks Apptainer if its build could not reach GitHub.
+  return isUnknown && names.includes('clusteros-apptainer')
+    ? `run "make serve" again with internet access. Then run "apt-get update" here, and ${install}`
+    : install;
+}
+
 function packagesFor(storage: string): readonly string[] {
   if (storage === 'replicated') return storagePackages;
   return storage.includes(':') ? ['nfs-common'] : [];
@@ -111,13 +121,13 @@ async function storageFindings(host: Host, usesTailnet: boolean): Promise<readon
   if (obstacle !== undefined)
     return warning(
       `the cluster starts without shared homes, because this machine ${sentenceOf(obstacle)}`,
-      'add a member that can store them, or choose another storage: see "clusterctl home --help"',
+      'add a machine that can store them, or choose another storage: see "clusterctl home --help"',
     );
   return usesTailnet
     ? []
     : warning(
-        "without Tailscale, the shared folders cross the network unencrypted, and whoever takes a member's address can change them. In return, they create files about twice as fast",
-        'use a network that only the members are on',
+        'without Tailscale, the shared folders cross the network unencrypted. A computer that takes the address of one of the machines can read and change all files',
+        'if you do not trust every computer on this network, use Tailscale',
       );
 }
 
@@ -125,7 +135,7 @@ const mysqlFinding = (isNew: boolean): Finding => ({
   why: `this machine has MySQL, and the accounting needs MariaDB, which would replace it. MySQL stays`,
   fix: isNew
     ? 'add a machine without MySQL. The SLURM controller then moves there, and the accounting starts'
-    : 'none is needed: the SLURM controller runs on another member',
+    : 'none is needed: the SLURM controller runs on another machine',
   isWarning: true,
 });
 
@@ -173,7 +183,7 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
       const fix =
         error instanceof Conflict
           ? `if you still need that package, ${loss ? 'do nothing' : 'use another machine'}; otherwise, remove it first`
-          : `run "apt-get install --no-remove ${names.join(' ')}"`;
+          : installFix(error, names);
       findings.push({ why, fix, isWarning: loss !== undefined });
       return false;
     }

@@ -17,7 +17,7 @@ export function stillMissing(
     backup.repository === '' && 'a backup: clusterctl backup set REPOSITORY',
     notify.format === 'off' && 'notifications: clusterctl cluster notify set',
     slurm.accounting.pending === true &&
-      'accounting and fair share, which start on the first member without MySQL',
+      'accounting and fair share, which start on the first machine without MySQL',
     !wantsAccounting(slurm) &&
       `accounting and fair share, which need ${accountingPackages.join(', ')}: see slurm.md`,
     !packages.some(({ name }) => mpiPackages.includes(name)) &&

@@ -33,7 +33,7 @@ export function tailnetFindings(status: Status, prefs: Prefs, nowMs: number): re
     isOn &&
       Self?.Tags.length === 0 && {
         why: "this machine stays its owner's on the tailnet, so the cluster's users can reach from here what the owner can",
-        fix: 'if that is too much, see "Members without the tag" in security.md',
+        fix: 'if that is too much, see "Machines without the tag" in security.md',
         isWarning: true,
       },
   ];
@@ -64,4 +64,4 @@ export async function relayFindings(host: Host, peer: string): Promise<readonly 
 
 /** Continues the fix for a cluster that does not answer. @param peers HOST:PORT */
 export const policyFix = ({ Self }: Status, peers: readonly string[]): string =>
-  `A restricted tailnet policy needs the grant ${grantsFor([Self?.TailscaleIPs[0] ?? '', ...peers.map(hostOf)])}; "clusterctl invite grants" on a member prints all`;
+  `A restricted tailnet policy needs the grant ${grantsFor([Self?.TailscaleIPs[0] ?? '', ...peers.map(hostOf)])}; "clusterctl invite grants" on a machine of the cluster prints all`;

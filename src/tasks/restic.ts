@@ -169,7 +169,7 @@ export class Restic {
     });
     const [major = 0, minor = 0] = version.split('.').map(Number);
     if (major === 0 && minor < 18)
-      throw new Error('restic is older than 0.18: run "apt-get install clusteros-restic" on that member');
+      throw new Error('restic is older than 0.18: run "apt-get install clusteros-restic" on that machine');
   }
 
   #environment() {

@@ -122,7 +122,7 @@ step('a drain waits for jobs and pods, and lists those that are still running at
   );
   assert.equal(exitCode, 7, text);
   assert.match(text, new RegExp(`SLURM job ${job} \\(root\\).* still running`));
-  assert.match(text, /k3s pods are still on the node: .*default\/lone/);
+  assert.match(text, /k3s pods are still on the machine: .*default\/lone/);
   assert.equal(await asRoot(a, "sinfo -h -n node-d -o '%T %E'"), 'draining ClusterOS: new fans\n');
   assert.deepEqual(await nodes(), [...servers, 'node-d Ready,SchedulingDisabled <none>']);
   assert.match(await kubectl('get node node-d -o yaml'), /clusteros.io\/drain: new fans/);

@@ -113,7 +113,7 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
     'clusterctl events',
     new RegExp(`the upgrade has finished.*cluster version ${nextClusterVersion}`, 's'),
   );
-  await untilStatus(login, /^members +drained +node-c is drained: fans$/m);
+  await untilStatus(login, /^machines +drained +node-c is drained: fans$/m);
   await exec(login, 'clusterctl member resume node-c');
   t.diagnostic(await checkLoad(lab, login));
 });

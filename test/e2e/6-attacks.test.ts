@@ -464,7 +464,7 @@ step(
       { what: 'the agent to stop' },
       async () => (await c.run(['systemctl', 'is-active', 'node-agent'])).exitCode !== 0,
     );
-    await until(a, { what: 'only SSH to be open to the removed member' }, async () => {
+    await until(a, { what: 'only SSH to be open to the removed machine' }, async () => {
       return (await openPorts(c, a.ip, ['22', '6818', '111'])).join() === '22';
     });
     await exec(b, ['dpkg', '--remove', 'clusteros'], { timeoutMs: 120_000 });

@@ -10,6 +10,9 @@ export interface DocumentedCommand {
 
 export const taskPages = [
   'getting-started',
+  'tailnet',
+  'stick',
+  'install',
   'cluster',
   'machines',
   'users',
@@ -18,6 +21,7 @@ export const taskPages = [
   'slurm',
   'kubernetes',
   'boot',
+  'guarantees',
 ];
 
 const sections = taskPages
@@ -31,7 +35,7 @@ const inBlocks = sections.flatMap(({ task, text }) =>
 );
 
 /** Inline code that only looks like a command: names of subcommands, a message, and lists of packages. */
-const notCommand = /^(member|user|home|atlas|openmpi-bin|slurmdbd) /;
+const notCommand = /^(member|user|home|atlas|openmpi-bin|slurmdbd|cp) /;
 
 /** Inline code with a program and arguments, unless it only refers to a command in a code block. */
 const inSentences = sections
@@ -101,12 +105,12 @@ export const runBy = {
   'faults/health/reboots.test.ts': ['Reboot a machine'],
   'faults/health/causes.test.ts': ['Notice when all machines are off'],
   'faults/fleet/install.test.ts': [
-    'Machines that run Debian or Ubuntu',
+    'Install from a published release',
     'Without Tailscale',
     'curl -fsSL RELEASE_URL/install.sh | sh -s image',
   ],
   'faults/slurm/patches.test.ts': ['Replace the SLURM of the distribution'],
-  'faults/fleet/serve.test.ts': ['Change the release'],
+  'faults/fleet/serve.test.ts': ['Add the other machines', 'Change the release'],
   'faults/fleet/releases.test.ts': [
     'Rename a machine',
     'systemctl restart node-agent',
@@ -184,7 +188,6 @@ export const runBy = {
     'mount /dev/sdX4 /mnt',
     'install -m 600 /etc/clusteros/cluster.key /mnt/etc/clusteros/',
     'umount /mnt',
-    'New machines, from a USB stick',
     'Install a machine to its disk',
   ],
   'faults/tailnet/access.test.ts': [
@@ -213,15 +216,10 @@ export const notRun: Readonly<Record<string, string>> = {
   'chattr -a': 'needs a folder; faults/home/failover.test.ts runs it on one',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
-  'k3s certificate rotate-ca': 'the page warns against this command',
   'git pull && make serve': 'faults/fleet/serve.test.ts changes its clone, and runs the second command',
   'make serve': 'faults/fleet/serve.test.ts runs it in a clone, and not on a lab host',
   'clusterctl package add conntrack drbd-utils nfs-kernel-server xfsprogs':
     'the lab hosts have these packages already',
-  'git status': 'names a workload of a benchmark',
-  'git commit': 'names a workload of a benchmark',
-  'make bench ONLY=data': 'names the benchmark that produced a figure',
-  'make bench ONLY=home': 'names the benchmark that produced a table',
 };
 
 /** Returns the file in `test/` that runs the command; undefined if there is no such file. */

@@ -35,11 +35,11 @@ export async function init({ values }: Config, found: boolean): Promise<string> 
   if (saved !== nothingSaved && saved.clusterId !== '') {
     if (found)
       throw new StartError(
-        `this node already belongs to cluster ${saved.clusterId} and cannot create another cluster`,
+        `this machine already belongs to cluster ${saved.clusterId} and cannot create another cluster`,
       );
     return `${name} (${id}) already belongs to cluster ${saved.clusterId}; nothing to do`;
   }
   if (!found) return `${dataDir} is ready for ${name} (${id}). Start the agent with "node-agent start"`;
   await writeDurably(join(dataDir, markerName), '');
-  return `${dataDir} is ready for ${name} (${id}). The node will create a new cluster, unless a peer already belongs to one. Start the agent with "node-agent start"`;
+  return `${dataDir} is ready for ${name} (${id}). The machine will create a new cluster, unless a peer already belongs to one. Start the agent with "node-agent start"`;
 }

@@ -21,7 +21,7 @@ export async function recover(
   const identity = await peekIdentity(dataDir);
   if (!identity)
     throw usageError(
-      `data folder ${dataDir} has no node identity: specify the correct folder with --data-dir`,
+      `data folder ${dataDir} has no machine identity: specify the correct folder with --data-dir`,
     );
   const saved = await withLog(dataDir, log => log.load());
   const planned = planFrom(saved, identity.id);
@@ -38,9 +38,9 @@ export async function recover(
     await log.save(planned.save);
   });
   print(
-    `Cluster ${clusterName} now has the ID ${clusterId}. Start the agent on this node first, then on the other nodes.`,
+    `Cluster ${clusterName} now has the ID ${clusterId}. Start the agent on this machine first, then on the other machines.`,
   );
-  print('The other nodes will leave the old cluster and join the new one automatically.');
+  print('The other machines will leave the old cluster and join the new one automatically.');
 }
 
 async function withLog<Result>(dataDir: string, use: (log: LogStore) => Promise<Result>): Promise<Result> {
@@ -71,10 +71,10 @@ function textOf({ state, undecided, lastIndex }: RecoveryPlan, id: string): stri
   return [
     `Cluster ${state.clusterName} (${former}), according to the log on ${state.nodes[id]?.name ?? id}:`,
     `  Log entries: ${lastIndex} (${undecided} possibly uncommitted). The new cluster will keep all entries.`,
-    `  Nodes: this node${names === '' ? '' : `, ${names}`}.`,
+    `  Machines: this machine${names === '' ? '' : `, ${names}`}.`,
     `  Role assignments: ${state.assignments.length}. Running operations: ${running}. Secrets: ${Object.keys(state.secrets).length}.`,
-    'This will create a new cluster from that log, with this node as the only voter. Changes missing from',
-    'the log will be lost. Do this only if a majority of the voters have been permanently lost, and only on one node.',
+    'This will create a new cluster from that log, with this machine as the only voter. Changes missing from',
+    'the log will be lost. Do this only if a majority of the voters have been permanently lost, and only on one machine.',
   ];
 }
 

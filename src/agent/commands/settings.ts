@@ -25,7 +25,7 @@ export function withSettings(command: Command): Command {
     .option('--config <FILE>', 'settings file (default: /etc/clusteros/node.yaml, if it exists)')
     .option(
       '--data-dir <DIR>',
-      "folder for this node's identity, member table and log (default: /var/lib/clusteros)",
+      "folder for this machine's identity, membership table and log (default: /var/lib/clusteros)",
     )
     .option(
       '--bind <HOST:PORT>',
@@ -37,7 +37,7 @@ export function withSettings(command: Command): Command {
       (value, former: readonly string[] = []) => [...former, value],
     )
     .option('--cluster-key <FILE>', 'cluster key file (default: /etc/clusteros/cluster.key)')
-    .option('--name <NAME>', 'name of this node (default: its host name)')
+    .option('--name <NAME>', 'name of this machine (default: its host name)')
     .option(
       '--set <NAME=VALUE>',
       'override any setting, for example --set bootstrap=expect:3; repeatable',

@@ -132,7 +132,7 @@ export async function start(config: Config): Promise<number> {
   if (!isOnLoopback && (await isSystemStopping(node.host))) await shutdown.handOver();
   tailnet?.close();
   const limit = setTimeout(() => {
-    const problem = `could not stop within ${stopTimeoutMs / 1000} s; exiting now, which the other members may treat as a crash`;
+    const problem = `could not stop within ${stopTimeoutMs / 1000} s; exiting now, which the other machines may treat as a crash`;
     log.error({ event: 'agent.stop-timeout' }, problem);
     process.exit(exitCode.failed);
   }, stopTimeoutMs);
@@ -319,7 +319,7 @@ async function refuseAfterConflict(dataDir: string): Promise<void> {
   if (text === undefined) return;
   const [what] = text.split('\n');
   throw new StartError(
-    `${what}. If this cluster has no other members, delete ${marker} instead`,
+    `${what}. If this cluster has no other machines, delete ${marker} instead`,
     exitCode.denied,
   );
 }

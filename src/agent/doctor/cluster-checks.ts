@@ -62,13 +62,13 @@ export function peersFinding(
   const lost = others.filter(({ state }) => state !== 'alive' && state !== 'degraded');
   if (others.length === 0)
     return waitingFor === ''
-      ? note('peers', 'this machine is the only member of its cluster')
+      ? note('peers', 'this machine is the only one in its cluster')
       : broken(
           'peers',
-          `no other members found: ${waitingFor}`,
+          `no other machines found: ${waitingFor}`,
           'start another machine with the same cluster key and tag',
         );
-  const reachable = `${others.length - lost.length} of ${others.length} other members reachable`;
+  const reachable = `${others.length - lost.length} of ${others.length} other machines reachable`;
   const [first] = lost;
   if (first === undefined) return ok('peers', reachable);
   const names = lost.map(({ name }) => name);
@@ -132,7 +132,7 @@ function stageFinding(
   reports: Member__Output['services'],
   problem: Problem__Output | undefined,
 ): Finding {
-  if (reports.length === 0) return skipped(stage, `this node has no role in ${service}`);
+  if (reports.length === 0) return skipped(stage, `this machine has no role in ${service}`);
   const absent = reports.find(({ state }) => state === 'absent');
   if (absent) return skipped(stage, absent.detail);
   if (problem) {

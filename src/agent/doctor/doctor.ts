@@ -51,7 +51,7 @@ async function* walk(
     if (!(await hasSystemd(machine.host)))
       yield note(
         'systemd',
-        'this machine does not run systemd, so it is a member without users, firewall, SLURM or Kubernetes',
+        'this machine does not run systemd, so it joins without users, firewall, SLURM or Kubernetes',
         'boot it with systemd',
       );
     for (const definition of definitions) yield* serviceFindings(machine.host, definition, health);

@@ -39,7 +39,7 @@ export async function clockFinding({ host, wallMs }: MachineInputs): Promise<Fin
     ? ok('clock', `${now}, synchronised`)
     : note(
         'clock',
-        `${now}, not synchronised; SLURM will reject this node if the clock is off by several minutes`,
+        `${now}, not synchronised; SLURM will reject this machine if the clock is off by several minutes`,
         fix,
       );
 }
@@ -150,7 +150,7 @@ export function* tailnetFindings(machine: MachineInputs, stage: Stage | undefine
 export async function keyFinding({ clusterKeyFile }: MachineInputs): Promise<Finding> {
   try {
     const { key, isTicket } = await readClusterKey(clusterKeyFile);
-    const what = isTicket ? 'a ticket' : `key ${keyIdOf(key)}, which must be the same on all members`;
+    const what = isTicket ? 'a ticket' : `key ${keyIdOf(key)}, which must be the same on all machines`;
     return ok('key', `${clusterKeyFile} contains ${what}`);
   } catch (error) {
     if (!(error instanceof KeyFileError)) throw error;

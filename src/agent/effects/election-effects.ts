@@ -18,9 +18,9 @@ import { exitCode, StartError } from '../start-error.ts';
 import { type DiskProblem, type DiskWatch, watchDisk } from './disk-watch.ts';
 
 const diskProblemTexts: Readonly<Record<DiskProblem, string>> = {
-  'disk-full': 'the data disk is nearly full, so this node cannot be the leader: free some space',
+  'disk-full': 'the data disk is nearly full, so this machine cannot be the leader: free some space',
   'disk-slow':
-    'the data disk is slow, so other nodes are preferred as the leader: check "iostat -x 1" and "dmesg"',
+    'the data disk is slow, so other machines are preferred as the leader: check "iostat -x 1" and "dmesg"',
 };
 
 const noticeEvents = {
@@ -131,7 +131,7 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
     for (const problem of problems)
       log.report('disk.problem', diskProblemTexts[problem], { fields: { problem } });
     if (problems.length === 0)
-      log.report('disk.recovered', 'the data disk is healthy again, so this node can be the leader');
+      log.report('disk.recovered', 'the data disk is healthy again, so this machine can be the leader');
     this.#describe({ problems });
     electionQueue.submit({ kind: 'fitness', fit: problems.length === 0 });
   }
@@ -207,7 +207,7 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
     const { clusterId, clusterName, nodes } = consensus.state;
     if (this.#isReady || leader === '' || !Object.hasOwn(nodes, options.id)) return;
     this.#isReady = true;
-    const message = `ready as a member of cluster ${clusterName}; the leader is ${nameOf(leader)}`;
+    const message = `ready in cluster ${clusterName}; the leader is ${nameOf(leader)}`;
     log.report('agent.ready', message, { fields: { clusterId } });
   }
 }

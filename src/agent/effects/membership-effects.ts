@@ -33,7 +33,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     this.#reconciler = reconciler;
     this.#problems = problems;
     this.#table = tableWriter(environment, error =>
-      log.report('table.write-failed', `cannot save the member table (will retry): ${error}`),
+      log.report('table.write-failed', `cannot save the membership table (will retry): ${error}`),
     );
   }
 
@@ -92,10 +92,10 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
         this.#onChanged(effect.before, effect.after);
         break;
       case 'refuted': {
-        const by = effect.accusers.map(nameOf).join(', ') || 'other members';
+        const by = effect.accusers.map(nameOf).join(', ') || 'other machines';
         log.report(
           'member.refuted',
-          `${by} suspected that this node had failed; this node refuted the suspicion`,
+          `${by} suspected that this machine had failed; this machine refuted the suspicion`,
         );
         break;
       }
@@ -112,7 +112,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
       case 'lapsed': {
         const durationMs = Math.round(effect.durationMs);
         if (durationMs >= stallReportMs)
-          log.report('agent.stalled', `this node was stalled for ${durationMs} ms`, {
+          log.report('agent.stalled', `this machine was stalled for ${durationMs} ms`, {
             fields: { durationMs },
           });
         break;
@@ -150,7 +150,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     environment.setTimer(failedTogetherMs, () => {
       const names = this.#failed.splice(0).map(nameOf).sort();
       if (names.length < failedTogetherMin) return;
-      const message = `${names.length} members failed together: ${names.join(', ')}; check for a common cause, such as a shared switch, power supply or host`;
+      const message = `${names.length} machines failed together: ${names.join(', ')}; check for a common cause, such as a shared switch, power supply or host`;
       log.report('members.failed-together', message, { fields: { members: names.join(' ') } });
     });
   }

@@ -102,7 +102,7 @@ export async function planAdoption(admin: AdminContext, user: NewUser): Promise<
     if (fixed[0]?.isLocal === false)
       throw rejected(
         'id-taken',
-        `${name} has ID ${fixed[0].id} from the directory service of ${member}, which another member has given to somebody else`,
+        `${name} has ID ${fixed[0].id} from the directory service of ${member}, which another machine has given to somebody else`,
       );
   }
   if (own.length === 0)

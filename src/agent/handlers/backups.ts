@@ -21,7 +21,7 @@ export function runnerOf({ agent }: AdminContext): ViewNode {
   if (runner) return runner;
   throw unavailable(
     'nobody-answers',
-    'the member that makes the backups is offline: run "clusterctl service show backup"',
+    'the machine that makes the backups is offline: run "clusterctl service show backup"',
   );
 }
 

@@ -27,7 +27,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
   const reply = { key: 'the cluster key', away };
   if (dryRun) return { ...reply, awaited: namesOf(present) };
   if (clusterKey !== undefined && clusterKey.id !== keys.id)
-    throw unavailable('busy', 'this node does not have the current cluster key yet: try again');
+    throw unavailable('busy', 'this machine does not have the current cluster key yet: try again');
 
   const key = agent.secretBytes(clusterKeyBytes);
   const ask = (sent: Uint8Array) =>
@@ -96,7 +96,7 @@ export function checkTicket({ state: { tickets }, wallMs }: Agent, node: string,
   const ticket = Object.hasOwn(tickets, keyId) ? tickets[keyId] : undefined;
   if (!ticket)
     throw new KeyRefusal(
-      'the cluster has a new key: copy the cluster key file from a member to this node and start the agent again',
+      'the cluster has a new key: copy the cluster key file from another machine, and start the agent again',
     );
   if (ticket.untilMs <= wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);
   if (![undefined, node].includes(ticket.node)) throw new KeyRefusal(refusalTexts['ticket-used']);
@@ -107,7 +107,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
   const { agent, keys } = admin;
   return async (node, keyId) => {
     if (agent.isRemoved(node))
-      throw new KeyRefusal('an operator has removed this node from the cluster', true);
+      throw new KeyRefusal('an operator has removed this machine from the cluster', true);
     if (agent.isAdmitted(node)) {
       // If this agent's key is unconfirmed, its cluster state may be stale and may not yet show the caller's removal.
       if (!keys.isConfirmed)

@@ -50,7 +50,7 @@ export function presentConfig(view: Pick<ClusterView, 'settings'>): ClusterConfi
   if (config) return config;
   throw rejected(
     'newer-settings',
-    'the configuration was written by a newer version of ClusterOS: run this command on a member with that version',
+    'the configuration was written by a newer version of ClusterOS: run this command on a machine with that version',
   );
 }
 
@@ -64,7 +64,7 @@ async function untilMember(agent: Agent): Promise<void> {
   if (!isMember())
     throw rejected(
       'not-member',
-      'this machine is not a member yet: run the command on a member, or run "clusterctl doctor" to see why',
+      'this machine is not in the cluster yet: run the command on one that is, or run "clusterctl doctor" to see why',
     );
 }
 
@@ -132,7 +132,7 @@ export async function planSections(
   for (const section of sections.filter(each => wanted[each])) {
     const validator = agent.options.controllers.find(({ name }) => name === section)?.settings;
     const result = (await validator?.validate(host, view, wanted[section], context)) ?? {
-      refused: `${section} is disabled on this agent: run the command on another member`,
+      refused: `${section} is disabled on this agent: run the command on another machine`,
     };
     if ('refused' in result) {
       plan.refusals.push({ ...result, section });

@@ -22,7 +22,7 @@ export const runCommand: Handler<'StartRun'> = async (admin, { script, members, 
         (named.length === 0 || named.includes(node.id)) &&
         Object.entries(tags).every(([key, value]) => node.tags[key] === value),
     );
-  if (chosen.length === 0) throw notFound('no-such-member', 'no member matches');
+  if (chosen.length === 0) throw notFound('no-such-member', 'no machine matches');
   const id = Buffer.from(agent.secretBytes(16)).toString('hex');
   const run = {
     id,

@@ -53,7 +53,7 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
   if (!others.some(each => isHere(each) && !isEvacuating(each)))
     throw rejected(
       'needed',
-      'no other member can take over: start or resume one, remove those that are lost, or add --force',
+      'no other machine can take over: start or resume one, remove those that are lost, or add --force',
     );
   const effects = [
     ...votersEffects(view, node),
@@ -66,11 +66,11 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
   ];
   const disruption = removalDisruption(view, node.id);
   if (disruption?.isPermanent)
-    throw rejected('needed', 'no other member can store the shared folders: let the others leave first');
+    throw rejected('needed', 'no other machine can store the shared folders: let the others leave first');
   if (storageMembers(view).includes(node))
     effects.push(
       disruption
-        ? 'move its copy of the shared folders to another member'
+        ? 'move its copy of the shared folders to another machine'
         : 'leave the shared folders with one copy',
     );
   const spec = { name: node.name, waits: true, rotate: [], leaves: true };
@@ -89,7 +89,7 @@ export const renameMember: Handler<'RenameMember'> = async (admin, { member, nam
   const isTaken =
     view.nodes.some(each => each.name === name) ||
     runningOperations(view, 'rename').some(each => each.node !== node.id && each.spec.name === name);
-  if (isTaken) throw rejected('name-taken', `a member is named ${name} already`);
+  if (isTaken) throw rejected('name-taken', `a machine is named ${name} already`);
   const isRepeated = runningOperations(view, 'rename').some(
     each => each.node === node.id && each.spec.name === name,
   );

@@ -18,7 +18,7 @@ interface Choice {
 
 export function volumeIn({ storage }: ClusterView): Volume {
   if (!storage.volume)
-    throw rejected('no-role', 'the shared folders are not stored on the members: see "clusterctl home set"');
+    throw rejected('no-role', 'the shared folders are not stored on the machines: see "clusterctl home set"');
   return storage.volume;
 }
 
@@ -98,7 +98,7 @@ async function rescue(
   if (best?.writtenAtMs === undefined)
     throw rejected(
       'unsafe-storage-change',
-      `the copy on ${member.name} is incomplete, and so cannot serve: start ${server?.name ?? 'the server'}, or see "When a copy is lost" in docs/files.md`,
+      `the copy on ${member.name} is incomplete, so it cannot serve: start ${server?.name ?? 'the server'}, or see "When a copy is lost" in docs/files.md`,
     );
   const since = `${new Date(best.writtenAtMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
   // Without a leader, the server may have gone on alone after the last entry that this member has.

@@ -19,7 +19,7 @@ function effectsOf(view: ClusterView, { server, standby }: Volume, mayZeroLog: b
     `first save the present state on ${name}`,
     ...(second ? [`leave the copy on ${second} as it is, unless the repair loses nothing`] : []),
     mayZeroLog
-      ? "zero XFS's log if it cannot be replayed, and so give up the last changes"
+      ? "zero XFS's log if it cannot be replayed, which loses the last changes"
       : "stop if XFS's log cannot be replayed",
   ];
 }

@@ -23,7 +23,7 @@ export async function homeUsageOf(admin: AdminContext, isRecent: boolean): Promi
   if (storageInUse(view) !== 'replicated')
     throw rejected(
       'no-role',
-      'the home folders are not stored on the members: run "clusterctl home set replicated"',
+      'the home folders are not stored on the machines: run "clusterctl home set replicated"',
     );
   return await askMember(admin, serverIn(view), 'home.usage', { isRecent });
 }
@@ -58,7 +58,7 @@ export const repairProject: Handler<'RepairProject'> = async (admin, { name, id,
   const project = projects.find(each => each.name === name);
   if (!project) throw notFound('no-such-project', `project ${name} not found: run "clusterctl project list"`);
   if (uid !== 0 && !users.some(each => each.uid === uid && project.members.includes(each.name)))
-    throw denied(`only the members of ${name} can repair it`);
+    throw denied(`only the users of ${name} can repair it`);
   refuseConflict(admin, 'files');
   const member = storageInUse(view) === 'replicated' ? serverIn(view) : onlineMember(admin, view.self.id);
   const { result, ...status } = await askMember(admin, member, 'home.repairProject', { name, uid, id });
@@ -69,7 +69,10 @@ export const repairProject: Handler<'RepairProject'> = async (admin, { name, id,
 function memberForDisk(admin: AdminContext, name: string) {
   const member = onlineMember(admin, name);
   if (isLaptop(member))
-    throw rejected('no-role', `${member.name} is a laptop, and so gets no copy: choose another member`);
+    throw rejected(
+      'no-role',
+      `${member.name} is a laptop, so it cannot store a copy: choose another machine`,
+    );
   return member;
 }
 

@@ -28,7 +28,7 @@ function askServer<Name extends RequestName>(
     ? rejected('no-role', `k3s is not running: ${idle}`)
     : unavailable(
         'nobody-answers',
-        `${member === '' ? 'no member is' : `${member} is not`} a ready k3s server: run "clusterctl service show k3s"`,
+        `${member === '' ? 'no machine is' : `${member} is not`} a ready k3s server: run "clusterctl service show k3s"`,
       );
   return askFirst(
     admin,

@@ -14,7 +14,7 @@ export const showLeader: Handler<'GetLeader'> = async admin => {
   if (refused !== undefined && role === 'leader')
     throw unavailable(
       'no-quorum',
-      `this node was the leader, but it cannot reach a majority of the voters (${refused})`,
+      `this machine was the leader, but it cannot reach a majority of the voters (${refused})`,
     );
   const { term, sinceMs } = agent.leadership;
   return {
@@ -59,7 +59,7 @@ export const notCaughtUp = ({ agent }: AdminContext, refused: string) =>
     ? noLeader(agent)
     : unavailable(
         'no-quorum',
-        `a majority of the voters did not confirm that this node is up to date (${refused})`,
+        `a majority of the voters did not confirm that this machine is up to date (${refused})`,
       );
 
 /**

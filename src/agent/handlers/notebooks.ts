@@ -41,7 +41,7 @@ function ownerOf({ agent, caller }: AdminContext): User {
 function runnerFor({ host }: AdminContext, { uid }: User): RunAsOwner {
   return async (command, { input, env = {} } = {}) => {
     const [[, , , gid] = []] = await entriesOf(host, 'passwd', [String(uid)]);
-    if (gid === undefined) throw rejected('member-failed', 'this member has not created your account yet');
+    if (gid === undefined) throw rejected('member-failed', 'this machine has not created your account yet');
     const owner = [`--reuid=${uid}`, `--regid=${gid}`, '--init-groups', '--reset-env'];
     // These are no secrets.
     const variables = Object.entries({ LANG: 'C.UTF-8', ...env }).map(pair => pair.join('='));

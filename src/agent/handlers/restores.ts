@@ -90,7 +90,7 @@ export const restoreFiles: Handler<'RestoreFiles'> = async (admin, { credential,
   if (storageInUse(view) === 'none')
     throw rejected(
       'no-role',
-      'the members do not share their folders: run "clusterctl home set replicated" as root',
+      'the machines do not share their folders: run "clusterctl home set replicated" as root',
     );
   const running = runningOperations(view, 'restore-files').find(({ token }) => token === who.uid);
   if (running && JSON.stringify(running.spec) === JSON.stringify(spec)) return { operation: running.id };

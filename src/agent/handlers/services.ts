@@ -36,7 +36,7 @@ function integrationNamed({ options: { controllers } }: Agent, service: string):
 /** Explains why no member has a role in a service; undefined if that is unknown. */
 function idleReasonOf(agent: Agent, service: string): string | undefined {
   const fixes: Readonly<Record<string, string>> = {
-    home: 'the home folders are not stored on the members: run "clusterctl home set replicated"',
+    home: 'the home folders are not stored on the machines: run "clusterctl home set replicated"',
     backup: 'run "clusterctl backup set" as root',
   };
   const datastore = integrationNamed(agent, service)?.datastore;
@@ -92,7 +92,7 @@ export const showService: Handler<'GetService'> = async (admin, { service }) => 
     );
   if (parts.length === 0 && !agent.state.assignments.some(each => each.service === service)) {
     const idle = idleReasonOf(agent, service);
-    throw notFound('no-role', `${service} is not running: ${idle || 'no member has been assigned a role'}`);
+    throw notFound('no-role', `${service} is not running: ${idle || 'no machine has been assigned a role'}`);
   }
   const order = ({ holds, report, member }: ServicePart) => `${holds ? 0 : 1} ${report?.role} ${member}`;
   return { service, parts: (await Promise.all(parts)).sort((a, b) => order(a).localeCompare(order(b))) };

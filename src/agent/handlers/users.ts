@@ -98,6 +98,6 @@ export const createSignIn: Handler<'CreateSignIn'> = async (admin, { credential 
   const fix = hasTailnet ? `grant YOUR_LOGIN viewer --account ${user.name}` : 'allow NETWORK';
   throw rejected(
     'page-closed',
-    `the page is not open to you: ask an administrator to run "clusterctl user access ${fix}"`,
+    `nobody has given your computer access to the web page yet. Send this message to the person who set up the cluster, who can run "clusterctl user access ${fix}"`,
   );
 };

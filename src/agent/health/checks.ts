@@ -74,7 +74,7 @@ export function healthFrom(examination: Examination): Health {
         ? `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`
         : undefined,
     ],
-    ['members', alive === 0 ? undefined : `${alive} alive`],
+    ['machines', alive === 0 ? undefined : `${alive} alive`],
     ['voters', voters === 0 ? undefined : `${votersAnswering} of ${voters} reachable, ${quorum} needed`],
     [
       'failover',
@@ -219,7 +219,7 @@ function serviceTexts(members: readonly Member__Output[]): readonly Passing[] {
     const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
     const [keeper, second] = name === 'home' ? members.filter(storesHomes) : [];
     if (keeper && !second) others.push(`; only ${keeper.name} has a copy of the files`);
-    return [name, `${countText(count('ready'), 'node')} ready${others.join('')}`];
+    return [name, `${countText(count('ready'), 'machine')} ready${others.join('')}`];
   });
 }
 

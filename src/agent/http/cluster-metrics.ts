@@ -23,7 +23,7 @@ export async function clusterMetrics(agent: Agent, admin: LocalAdmin): Promise<r
   return [
     ['healthy', '1 if all cluster health checks pass, 0 otherwise.', Number(healthy)],
     ['problems', 'Number of problems that no other problem explains, as this agent sees them.', counts],
-    ['node_expendable', '1 if all services would go on without the node, 0 otherwise.', spare],
+    ['node_expendable', '1 if all services would go on without the machine, 0 otherwise.', spare],
     ...leaderMetrics(agent, members),
     ...(await serviceMetrics(agent, admin)),
   ];
@@ -39,30 +39,30 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
     .filter(({ exclusive }) => exclusive && leads)
     .map(({ service, role, token }) => [{ service, role }, token] as const);
   return [
-    ['node_up', '1 if the node is reachable, 0 otherwise.', each(isUp)],
+    ['node_up', '1 if the machine is reachable, 0 otherwise.', each(isUp)],
     [
       'node_drained',
-      '1 if the node accepts no new work, 0 otherwise.',
+      '1 if the machine accepts no new work, 0 otherwise.',
       each(({ drain }) => Number(drain !== '')),
     ],
     ['exclusive_role_token', 'Fencing token of an exclusive role. It increases with each failover.', tokens],
     [
       'node_security_updates',
-      'Number of pending security updates on the node.',
+      'Number of pending security updates on the machine.',
       each(member => member.securityUpdates),
     ],
     [
       'node_reboot_needed',
-      '1 if an update needs a reboot of the node, 0 otherwise.',
+      '1 if an update needs a reboot of the machine, 0 otherwise.',
       each(member => Number(member.needsReboot)),
     ],
-    ['node_cores', 'Number of cores on the node.', each(({ facts }) => facts?.cores ?? 0)],
+    ['node_cores', 'Number of cores on the machine.', each(({ facts }) => facts?.cores ?? 0)],
     [
       'node_memory_bytes',
-      'Total memory on the node.',
+      'Total memory on the machine.',
       each(({ facts }) => (facts?.memoryMib ?? 0) * 2 ** 20),
     ],
-    ['node_gpus', 'Number of GPUs on the node.', each(({ facts }) => facts?.gpuCount ?? 0)],
+    ['node_gpus', 'Number of GPUs on the machine.', each(({ facts }) => facts?.gpuCount ?? 0)],
   ];
 }
 
@@ -89,19 +89,19 @@ async function serviceMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly
     ],
     [
       'slurm_allocated_cores',
-      'Number of cores allocated to SLURM jobs on the node.',
+      'Number of cores allocated to SLURM jobs on the machine.',
       allocated(use => use.coresAllocated),
     ],
     [
       'slurm_allocated_memory_bytes',
-      'Memory allocated to SLURM jobs on the node.',
+      'Memory allocated to SLURM jobs on the machine.',
       allocated(use => use.memoryAllocatedMib * 2 ** 20),
     ],
     [
       'slurm_allocated_gpus',
-      'Number of GPUs allocated to SLURM jobs on the node.',
+      'Number of GPUs allocated to SLURM jobs on the machine.',
       allocated(use => use.gpusAllocated),
     ],
-    ['kubernetes_node_ready', '1 if Kubernetes considers the node ready, 0 otherwise.', ready],
+    ['kubernetes_node_ready', '1 if Kubernetes considers the machine ready, 0 otherwise.', ready],
   ];
 }

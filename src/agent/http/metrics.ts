@@ -48,26 +48,26 @@ export function agentMetrics({ agent, transport, copies }: Measured): readonly M
   const { counters, probes, health } = membership;
   const { user, system } = process.cpuUsage();
   return [
-    ['member_suspicions_total', 'Number of times a member became suspect.', counters.suspicions],
-    ['member_deaths_total', 'Number of times a member was declared dead.', counters.deaths],
+    ['member_suspicions_total', 'Number of times a machine became suspect.', counters.suspicions],
+    ['member_deaths_total', 'Number of times a machine was declared dead.', counters.deaths],
     ['false_suspicions_total', 'Number of false suspicions.', counters.falseSuspicions],
-    ['false_deaths_total', 'Number of times a member was wrongly declared dead.', counters.falseDeaths],
-    ['refutations_total', 'Number of suspicions that this node refuted.', counters.refutations],
+    ['false_deaths_total', 'Number of times a machine was wrongly declared dead.', counters.falseDeaths],
+    ['refutations_total', 'Number of suspicions that this machine refuted.', counters.refutations],
     ['probes_total', 'Number of probes sent.', probes.sent],
     ['probe_failures_total', 'Number of probes that timed out.', probes.late],
     ['membership_messages_sent_total', 'Membership messages sent.', counters.messagesSent],
     ['membership_messages_received_total', 'Membership messages received.', counters.messagesReceived],
     ['dials_total', 'Number of attempts to open a stream to a peer.', counters.dials],
-    ['tcp_probes_total', 'Number of TCP probes to unresponsive members.', counters.tcpProbes],
-    ['table_repairs_total', 'Number of member table synchronisations with a peer.', counters.repairs],
+    ['tcp_probes_total', 'Number of TCP probes to unresponsive machines.', counters.tcpProbes],
+    ['table_repairs_total', 'Number of membership table synchronisations with a peer.', counters.repairs],
     ['handshakes_shed_total', 'Handshakes rejected because of the rate limit.', transport.shed],
     ['stream_messages_dropped_total', 'Messages dropped because a buffer was full.', transport.dropped],
     ['inputs_dropped_total', 'Received messages dropped because a queue was full.', agent.inputsDropped],
     ['stalls_total', 'Number of times this process was stalled.', health.lapses],
     ['stall_seconds_total', 'Total time this process was stalled, in seconds.', health.lapseMs / 1000],
     ['streams', 'Number of open streams to peers.', membership.connected().size],
-    ['own_health_score', 'Local health score of this node. 0 means healthy.', health.score],
-    ['is_leader', '1 if this node is the leader, 0 otherwise.', Number(leadership.role === 'leader')],
+    ['own_health_score', 'Local health score of this machine. 0 means healthy.', health.score],
+    ['is_leader', '1 if this machine is the leader, 0 otherwise.', Number(leadership.role === 'leader')],
     ['election_term', 'Current Raft term.', leadership.term],
     ['log_index', 'Index of the last entry in the Raft log.', consensus.logIndexes.last],
     ['applied_index', 'Index of the last log entry applied to the state.', consensus.logIndexes.applied],
@@ -77,8 +77,8 @@ export function agentMetrics({ agent, transport, copies }: Measured): readonly M
       'Version information. The value is always 1.',
       [[{ version, nodejs: process.version }, 1]],
     ],
-    ['members', 'Number of members by state, including this node.', memberCounts(agent)],
-    ['records_rejected_total', 'Rejected member records by reason.', rejections(counters)],
+    ['members', 'Number of machines by state, including this machine.', memberCounts(agent)],
+    ['records_rejected_total', 'Rejected membership records by reason.', rejections(counters)],
     ['probe_duration_seconds', 'Round-trip time of answered probes in seconds.', probeTimes(counters)],
     ['process_cpu_seconds_total', 'User and system CPU time spent in seconds.', (user + system) / 1e6],
     ['process_resident_memory_bytes', 'Resident memory size in bytes.', process.memoryUsage.rss()],
@@ -95,8 +95,8 @@ function copyMetrics(copies: Measured['copies']): readonly Metric[] {
   );
   const lagS = Math.max(0, ...lagsMs) / 1000;
   return [
-    ['state_copy_followers', "Number of standbys that copy this node's service state.", standbys.length],
-    ['state_copies_current', "Number of current copies of this node's service state.", current.length],
+    ['state_copy_followers', "Number of standbys that copy this machine's service state.", standbys.length],
+    ['state_copies_current', "Number of current copies of this machine's service state.", current.length],
     ['state_copy_lag_seconds', 'How far the oldest copy lags behind the state.', lagS],
   ];
 }

@@ -13,6 +13,8 @@ export const documentNames = [
   'kubernetes',
   'troubleshooting',
   'security',
+  'guarantees',
+  'glossary',
 ] as const;
 
 export type PageFile = 'page.html' | 'page.css' | 'page.js' | `${(typeof documentNames)[number]}.html`;

@@ -117,7 +117,7 @@ export class RemoteAccess {
 
   #report({ message }: Error): undefined {
     const { events } = this.#options.admin.agent;
-    events.report('access.failed', `users cannot reach the page of this member: ${message}`, {
+    events.report('access.failed', `users cannot reach the page of this machine: ${message}`, {
       level: 'warn',
     });
   }

@@ -93,7 +93,7 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
       if (feed.pages >= overviewPagesMax || feed.pagesOf(person) >= overviewPagesOfPersonMax)
         return linePage(
           503,
-          'too many browser tabs are connected to this member: open the page on another member',
+          'too many browser tabs are connected to this machine: open the page on another machine',
         );
       request.socket.setTimeout(streamTimeoutMs);
       response.writeHead(200, { 'Content-Type': 'text/event-stream', 'Cache-Control': 'no-store' });

@@ -29,7 +29,7 @@ export async function readClusterKey(path: string): Promise<KeyFile> {
     const problems: Readonly<Record<string, readonly [string, string]>> = {
       ENOENT: [
         'is missing',
-        `${wordsOf(newProblem('no-cluster')).fix}. If this machine has joined before, copy the key from a member`,
+        `${wordsOf(newProblem('no-cluster')).fix}. If this machine has joined before, copy the key from a machine of the cluster`,
       ],
       EACCES: ['cannot be read', 'start the agent as root or as the owner of the file'],
     };
@@ -58,7 +58,10 @@ export async function readClusterKey(path: string): Promise<KeyFile> {
       trimmed === ''
         ? 'is empty'
         : `has ${trimmed.length} characters, but must be ${clusterKeyBytes} bytes in base64 (44 characters)`;
-    throw new KeyFileError(`cluster key ${path} ${what}`, 'copy the whole file from a member of the cluster');
+    throw new KeyFileError(
+      `cluster key ${path} ${what}`,
+      'copy the whole file from a machine of the cluster',
+    );
   }
   return { key: new Uint8Array(key), isTicket };
 }

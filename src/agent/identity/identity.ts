@@ -77,7 +77,7 @@ export async function peekIdentity(dataDir: string): Promise<Identity | undefine
   const text = await readIfThere(path);
   if (text === undefined) return undefined;
   const seed = Buffer.from(text.trim(), 'base64');
-  if (seed.length !== keyBytes) throw damaged(`node key ${path}`, dataDir);
+  if (seed.length !== keyBytes) throw damaged(`identity key ${path}`, dataDir);
   return identityFrom(seed);
 }
 
@@ -102,7 +102,7 @@ export async function readEpoch(dataDir: string): Promise<number> {
 
 const damaged = (file: string, dataDir: string) =>
   new StartError(
-    `${file} is damaged: move the data folder ${dataDir} aside. The node will then join as a new member`,
+    `${file} is damaged: move the data folder ${dataDir} aside. The machine will then join with a new identity`,
   );
 
 /** Increments the boot epoch, saves it to disk and returns it. The agent must call this before it sends its first packet. */

@@ -158,7 +158,7 @@ function entryIn({ index, term, payload: json }: LogEntry__Output): Entry {
   const payload = payloadFrom(value);
   if ('refused' in payload)
     throw new FrameError(
-      `log entry ${index}: ${payload.refused}; upgrade this node if the peer runs a newer version`,
+      `log entry ${index}: ${payload.refused}; upgrade this machine if the peer runs a newer version`,
     );
   return { index, term: count(term, 'term'), payload };
 }

@@ -122,7 +122,7 @@ export class KnownMembers {
     if (method === 'Exchange') return;
     const details = this.isAdmitted(callerOf(call))
       ? await this.refusalOfCaller(call)
-      : 'only members of the cluster may send requests';
+      : 'only machines of the cluster may send requests';
     if (details !== undefined) throw { code: status.PERMISSION_DENIED, details };
   }
 
@@ -144,7 +144,9 @@ export class KnownMembers {
   refusalOfUninvited(address: string, id: string): string | undefined {
     if (!this.isMember || this.isAdmitted(id) || this.#directory.mayBeInvited(id)) return undefined;
     const problem = this.gate.missingTagOf?.(hostOf(address));
-    return problem && `${problem}, and has used no ticket: run "clusterctl invite" on a member`;
+    return (
+      problem && `${problem}, and has used no ticket: run "clusterctl invite" on a machine of the cluster`
+    );
   }
 
   #verified(id: string, signed: SignedClaim): (Claim & { readonly signed: SignedClaim }) | undefined {

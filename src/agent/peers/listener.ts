@@ -136,9 +136,12 @@ async function shakeHands(
     // The Node.js typings declare an Error, but `authorizationError` is actually a string code.
     const problem = certificateProblem(String(secure.authorizationError));
     if (secure.authorized)
-      refuse('key-refused', 'this node has replaced its cluster key, or does not have one yet');
+      refuse('key-refused', 'this machine has replaced its cluster key, or does not have one yet');
     else
-      refuse(problem?.reason ?? 'protocol', problem?.detail ?? `this node rejected the peer's certificate`);
+      refuse(
+        problem?.reason ?? 'protocol',
+        problem?.detail ?? `this machine rejected the peer's certificate`,
+      );
   });
   tls.on('tlsClientError', ({ message, code }: NodeJS.ErrnoException) => {
     const problem = certificateProblem(message);
@@ -150,7 +153,7 @@ async function shakeHands(
     else if (socket.bytesRead > 0 && socket.bytesWritten > 0)
       refuse(
         'key-refused',
-        "the peer rejected this node's certificate, probably because it has a different cluster key",
+        "the peer rejected this machine's certificate, probably because it has a different cluster key",
       );
   });
   tls.emit('connection', socket);

@@ -48,7 +48,7 @@ export function refusalFrom(error: Partial<ServiceError> & Error, hasTicket: boo
     return {
       reason: 'old-key',
       detail:
-        'this node\'s ticket is invalid or has expired: create a new ticket with "clusterctl invite" on a member',
+        'this machine\'s ticket is invalid or has expired: create a new ticket with "clusterctl invite" on a machine of the cluster',
     };
   return problem ?? { reason: 'no-answer', detail };
 }

@@ -96,7 +96,7 @@ export class GrpcPeerTransport implements PeerTransport {
   async client(address: string, id: string): Promise<PeerClient> {
     await this.#options.members.beforeDial(address, id);
     return peerClient(await this.#credentials.current(), address, shown =>
-      shown === id ? undefined : new Error(`the agent at ${address} has another member's key`),
+      shown === id ? undefined : new Error(`the agent at ${address} has another machine's key`),
     );
   }
 
@@ -315,7 +315,7 @@ export class GrpcPeerTransport implements PeerTransport {
     };
     // Check the identity first, so that nothing from a removed node is parsed.
     if (id !== identity.id && members.isRemoved(id)) {
-      fail(dialledByUs ? 'protocol' : 'removed', 'an operator has removed this node from the cluster');
+      fail(dialledByUs ? 'protocol' : 'removed', 'an operator has removed this machine from the cluster');
       return;
     }
     const uninvited = members.refusalOfUninvited(call.getPeer(), id);
@@ -342,7 +342,8 @@ export class GrpcPeerTransport implements PeerTransport {
       const own = boot === this.#greeting.boot;
       if (!dialledByUs && !own) call.write(this.#hello);
       if (dialledByUs) cut();
-      else fail('duplicate', own ? 'this node connected to itself' : 'both nodes have the same identity');
+      else
+        fail('duplicate', own ? 'this machine connected to itself' : 'both machines have the same identity');
       if (own && dialledByUs) this.#onEvent({ kind: 'own-address', address });
       if (!own) this.#onEvent({ kind: 'duplicate-identity', address: listens, epoch });
       return;
@@ -353,7 +354,7 @@ export class GrpcPeerTransport implements PeerTransport {
       // This node is already connected to a newer instance of the same peer. If this node dialled, report `protocol`, because `superseded`
       // would mean that this node is the outdated one.
       const reason = dialledByUs ? 'protocol' : 'superseded';
-      fail(reason, `a newer instance of the same node (epoch ${former.epoch}) is also running`);
+      fail(reason, `a newer instance of the same machine (epoch ${former.epoch}) is also running`);
       this.#onEvent({ kind: 'outdated', id, address: listens, epoch });
       return;
     }
@@ -361,7 +362,7 @@ export class GrpcPeerTransport implements PeerTransport {
       if (dialledByUs) {
         cut();
         this.#onEvent({ kind: 'up', id, address, epoch: former.epoch });
-      } else refuse(call, 'duplicate', 'a stream between these two nodes is already open');
+      } else refuse(call, 'duplicate', 'a stream between these two machines is already open');
       return;
     }
     this.#adopt(stream, former);

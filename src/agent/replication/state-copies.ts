@@ -107,7 +107,7 @@ export class StateCopies implements Copies {
     const token = this.served?.token ?? held.token;
     if (token < held.token)
       throw new Error(
-        `the peer's state has fencing token ${token}, but this node's copy has the newer token ${held.token}`,
+        `the peer's state has fencing token ${token}, but this machine's copy has the newer token ${held.token}`,
       );
     const sent = this.#standbys.get(id)?.sent;
     const standby: Standby = { held, heardAtMs: this.#options.nowMs(), sent };

@@ -133,7 +133,7 @@ export class CopyStore {
       const manifest = this.#manifest;
       if (!manifest)
         throw new Error(
-          `this node has no copy of the service's state${this.#damage ? ` (${this.#damage})` : ''}`,
+          `this machine has no copy of the service's state${this.#damage ? ` (${this.#damage})` : ''}`,
         );
       const content = async (sha256: string) => {
         const found = await this.content(sha256);

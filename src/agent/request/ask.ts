@@ -32,7 +32,7 @@ export function onlineMember(admin: Asking, name: string): ViewNode {
   const { id } = memberNamed(admin, name);
   const node = admin.agent.view().nodes.find(each => each.id === id);
   if (!node || node.state === 'dead' || node.state === 'left')
-    throw unavailable('nobody-answers', `${name} is offline, or not a member`);
+    throw unavailable('nobody-answers', `${name} is offline, or not in the cluster`);
   return node;
 }
 

@@ -22,7 +22,7 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
   if (accessRoles.indexOf(role) >= accessRoles.indexOf(needed)) return;
   const fix =
     grantee === ''
-      ? 'run clusterctl with sudo on a member, or connect from your own computer'
+      ? 'run clusterctl with sudo on a machine of the cluster, or connect from your own computer'
       : `ask an administrator to run "clusterctl user access grant ${grantee} ${needed}"`;
   throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }

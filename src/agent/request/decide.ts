@@ -22,16 +22,16 @@ import { invalid, notFound, type Refusal, rejected, unavailable } from './refusa
 import { votersOf } from './replies.ts';
 
 export const refusalTexts = {
-  'unknown-node': 'the node has not been admitted to the cluster',
-  'older-members': 'some members run an older agent that does not support this command: upgrade them first',
+  'unknown-node': 'the machine has not been admitted to the cluster',
+  'older-members': 'some machines run an older agent that does not support this command: upgrade them first',
   'unknown-command': 'the leader runs an older agent that does not support this command: upgrade it first',
   'too-large': 'the command is larger than 1 MiB',
-  'last-node': 'cannot remove the last node of the cluster',
+  'last-node': 'cannot remove the last machine of the cluster',
   'moved-meanwhile': 'the role has moved in the meantime: check its current location and try again',
   'upgrade-running': 'an upgrade is in progress: run "clusterctl upgrade status"',
   'no-upgrade': 'no upgrade is in progress',
-  'name-taken': 'another member has this name',
-  'not-drained': 'the node is not drained',
+  'name-taken': 'another machine has this name',
+  'not-drained': 'the machine is not drained',
   'already-running': 'the same operation is already running: run "clusterctl operations" to see its progress',
   'already-ended': 'the operation has already ended',
   'unknown-operation': 'the operation is no longer listed',
@@ -40,13 +40,13 @@ export const refusalTexts = {
     'somebody else has changed the configuration in the meantime: check it and try again',
   'key-changed-meanwhile':
     'the cluster key has been replaced in the meantime: check "clusterctl events", and try again if necessary',
-  'member-removed-meanwhile': 'a member that has the new key was removed in the meantime: try again',
+  'member-removed-meanwhile': 'a machine that has the new key was removed in the meantime: try again',
   'ticket-expired': 'the ticket has expired: create a new ticket with "clusterctl invite"',
   'ticket-used': 'another machine has already used the ticket: create a new ticket with "clusterctl invite"',
   'too-many-tickets': 'there are too many valid tickets: wait for some to expire',
   'storage-changed-meanwhile': 'the copies of the shared folders have changed in the meantime: try again',
   'unsafe-storage-change': 'the copies of the shared folders are not ready for that',
-  removed: 'the node was removed from the cluster, and cannot rejoin with the same ID',
+  removed: 'the machine was removed from the cluster, and cannot rejoin with the same ID',
 } as const;
 
 /** `Refusal` reasons for which the outcome is unknown, because the next leader may still commit the command. */
@@ -156,7 +156,7 @@ export function noLeader(agent: Agent): Refusal {
   const why = `the cluster has no leader: ${cause}`;
   return unavailable(
     'no-leader',
-    waitingFor === undefined ? why : `this node has not joined a cluster yet: ${waitingFor}`,
+    waitingFor === undefined ? why : `this machine has not joined a cluster yet: ${waitingFor}`,
   );
 }
 
@@ -171,7 +171,7 @@ export function memberNamed({ agent }: Pick<AdminContext, 'agent'>, name: string
   // Prefer a current member to a removed member with the same name.
   const record = named.find(({ id }) => !agent.isRemoved(id)) ?? named[0];
   if (record) return record;
-  throw notFound('no-such-member', `member ${name} not found`);
+  throw notFound('no-such-member', `machine ${name} not found`);
 }
 
 /** @throws Refusal if another operation holds what this one needs, and it must not wait for that (model/claims.ts) */

@@ -102,7 +102,7 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
   if (after.clusterVersion > before.clusterVersion)
     log.report(
       'cluster.raised',
-      `all nodes support cluster version ${after.clusterVersion}; older agents can no longer join`,
+      `all machines support cluster version ${after.clusterVersion}; older agents can no longer join`,
       { fields: { clusterVersion: after.clusterVersion } },
     );
 }
@@ -145,7 +145,7 @@ function reportSecrets(log: EventLog, before: ClusterState, after: ClusterState)
   for (const name of Object.keys(before.secrets)) {
     const keyId = secretIdOf(after, name);
     if (keyId !== '' && keyId !== secretIdOf(before, name))
-      log.report('secret.replaced', `secret ${name} was replaced; all members will switch to the new one`, {
+      log.report('secret.replaced', `secret ${name} was replaced; all machines will switch to the new one`, {
         fields: { secret: name, keyId },
       });
   }

@@ -10,7 +10,7 @@ import type { EventName } from './event-log.ts';
  * log, the cluster could lose those entries. This node must therefore rejoin with a new identity.
  */
 const cloneFix =
-  "the disk was cloned or restored; move this node's data folder aside and start its agent again so that it joins as a new member";
+  "the disk was cloned or restored; move this machine's data folder aside and start its agent again so that it joins with a new identity";
 
 export class PeerProblems {
   readonly #context: AgentContext;
@@ -36,7 +36,7 @@ export class PeerProblems {
     else if (reason === 'removed')
       this.#report(
         'agent.waiting',
-        `${address} rejected this node: ${detail}. To rejoin as a new node, move this node's data folder aside, check that the node has the current cluster key or a ticket, and start the agent`,
+        `${address} rejected this machine: ${detail}. To rejoin with a new identity, move this machine's data folder aside, check that the machine has the current cluster key or a ticket, and start the agent`,
         { address },
       );
     else if (reason === 'superseded') {
@@ -68,7 +68,7 @@ export class PeerProblems {
     const { options, nameOf, onFatal } = this.#context;
     const isOwn = id === options.id;
     const message = isOwn
-      ? `${address} (boot ${epoch}) uses the same identity as this node (boot ${options.epoch}): ${cloneFix}`
+      ? `${address} (boot ${epoch}) uses the same identity as this machine (boot ${options.epoch}): ${cloneFix}`
       : `two agents are using the identity of ${nameOf(id)}: the one at ${address} (boot ${epoch}) is running from a cloned or restored disk`;
     this.#report('identity.conflict', message, { id, epoch, address }, isOwn ? '' : id);
     if (isOwn && yields) onFatal(new IdentityConflict(message, address));
@@ -76,7 +76,7 @@ export class PeerProblems {
 
   rejectedRecord(from: string, subject: string, reason: string): void {
     const { nameOf } = this.#context;
-    const about = subject === '' ? 'a member' : nameOf(subject);
+    const about = subject === '' ? 'a machine' : nameOf(subject);
     const message = `rejected data about ${about} from ${nameOf(from)}: ${reason}`;
     this.#report('member.message-rejected', message, { from, subject, reason });
   }
@@ -104,8 +104,8 @@ export class PeerProblems {
     if (this.#keyRefusals < keyRefusalsMax || !isEnough) return;
     const reason =
       why ||
-      'the cluster uses a different key: copy the cluster key file from a member to this node and start the agent again';
-    const message = `this node's cluster key was rejected by ${[...this.#refusedBy].sort().join(', ')} because ${reason}`;
+      'the cluster uses a different key: copy the cluster key file from another machine, and start the agent again';
+    const message = `this machine's cluster key was rejected by ${[...this.#refusedBy].sort().join(', ')} because ${reason}`;
     onFatal(new StartError(message, exitCode.denied));
   }
 

@@ -65,7 +65,7 @@ export async function openLogIn(dataDir: string): Promise<LogStore> {
 async function openTable(folder: string, onTable: (what: string) => void): Promise<TableStore> {
   const open = () =>
     openTableStore(folder, key =>
-      onTable(`cannot read the record for ${key} in the member table; other members will send it again`),
+      onTable(`cannot read the record for ${key} in the membership table; other machines will send it again`),
     );
   try {
     return await open();
@@ -73,7 +73,7 @@ async function openTable(folder: string, onTable: (what: string) => void): Promi
     const movedTo = `${folder}.damaged-${Date.now()}`;
     await rename(folder, movedTo);
     onTable(
-      `the member table was damaged and has been moved to ${movedTo}; other members will send its records again`,
+      `the membership table was damaged and has been moved to ${movedTo}; other machines will send its records again`,
     );
     return open();
   }

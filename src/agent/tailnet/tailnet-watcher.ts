@@ -127,7 +127,7 @@ export class TailnetWatcher implements PeerGate {
     if (device === '' || !found || found.stableId === device) return undefined;
     // Drop the cached lookup, because the address may have moved to another device.
     this.#whois.delete(ip);
-    return `the member uses the tailnet device ${device}, but ${ip} belongs to ${found.stableId} (${found.name})`;
+    return `the machine uses the tailnet device ${device}, but ${ip} belongs to ${found.stableId} (${found.name})`;
   }
 
   /** Returns the device at `ip` and its owner, or undefined if the tailnet has no such device. @throws LocalApiError */

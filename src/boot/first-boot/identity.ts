@@ -63,7 +63,7 @@ export async function createIdentity(
   const ssh = await host.listFolder('/etc/ssh');
   if (isCopy) {
     say(
-      'this disk comes from another machine, so this machine will become a new node. To keep the old node on this hardware, move the files back from the "former-" folders and run "first-boot --adopt"',
+      'this disk comes from another machine, so this machine will get a new identity. To keep the old identity on this hardware, move the files back from the "former-" folders and run "first-boot --adopt"',
     );
     await refuseWhileInUse(host);
     // Record the original machine first, because the next step moves tailnet.json aside. That file may be the only evidence that the disk

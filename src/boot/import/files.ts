@@ -111,7 +111,7 @@ export function clusterKeyProblem(text: string): Problem | undefined {
   if (key.length === 32 && key.toString('base64') === trimmed) return undefined;
   return {
     why: `must be 32 bytes in base64 (44 characters), but has ${trimmed.length} characters`,
-    fix: 'copy the complete file from a member of the cluster, or create a new key with "clusterctl key create"',
+    fix: 'copy the complete file from a machine of the cluster, or create a new key with "clusterctl key create"',
   };
 }
 

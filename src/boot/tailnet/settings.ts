@@ -87,7 +87,7 @@ export function signInSettings(found: ReadonlyMap<string, string>, source: strin
   if (id !== undefined && tags.length === 0)
     throw BootError.usage(
       `${source} has an OAuth client but no tags`,
-      'set TAILSCALE_TAGS: a node that signs in with an OAuth client must have tags',
+      'set TAILSCALE_TAGS: a machine that signs in with an OAuth client must have tags',
     );
   return {
     oauth: id === undefined || secret === undefined ? undefined : { id, ...clientSecretFrom(secret) },

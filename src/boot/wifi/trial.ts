@@ -117,8 +117,8 @@ async function untilStable(
 /** Describes the condition for keeping the new settings. */
 function conditionText({ peers, hasControl }: Reach): string {
   if (peers.length > 0)
-    return `the tailnet works and another member is reachable (currently ${peers.slice(0, 3).join(', ')})`;
-  return `the tailnet works${hasControl ? ' and its control server is reachable' : ''} (no other member is currently reachable)`;
+    return `the tailnet works and another machine is reachable (currently ${peers.slice(0, 3).join(', ')})`;
+  return `the tailnet works${hasControl ? ' and its control server is reachable' : ''} (no other machine is currently reachable)`;
 }
 
 /** Sets a systemd timer that restores the old settings if this program is killed. Resolves with a function that cancels the timer. */

@@ -43,13 +43,13 @@ export function addAccess(program: Verb): void {
     else if (entries.length === 0)
       note(
         session.shell,
-        'No one has been granted access over the tailnet. The root user can run clusterctl on any member.',
+        'No one has been granted access over the tailnet. The root user can run clusterctl on any machine of the cluster.',
       );
   });
   access
     .verb(
       'grant',
-      'Grant a role to a Tailscale user, domain or tag. Viewers can see everything except secrets, operators can also drain members and cancel jobs, and administrators can do everything.',
+      'Grant a role to a Tailscale user, domain or tag. Viewers can see everything except secrets, operators can also drain machines and cancel jobs, and administrators can do everything.',
       detailFormats,
       moveTimeoutMsDefault,
     )

@@ -11,7 +11,7 @@ import { applyChange } from '../settings.ts';
 import type { Session, Verb } from '../verb.ts';
 
 export interface RepositoryFlags extends ChangeFlags {
-  readonly member?: string;
+  readonly machine?: string;
   readonly at?: string;
   readonly passwordFile?: string;
   readonly envFile?: string;
@@ -24,8 +24,8 @@ export const withRepositoryFlags = (verb: Verb) =>
     .option('--env-file <FILE>', 'lines of NAME=VALUE for restic, such as AWS_ACCESS_KEY_ID')
     .option('--ssh-key <FILE>', 'private key for an sftp repository')
     .option(
-      '--member <NAME>',
-      'the storage member that reaches the repository (default: any, or this one for a folder)',
+      '--machine <NAME>',
+      'the storage machine that reaches the repository (default: any, or this one for a folder)',
     )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false);
@@ -42,7 +42,7 @@ export async function setRepository(
   const password = (await read(flags.passwordFile))?.trim();
   if (password === '') throw usageError(`${flags.passwordFile} is empty`);
   const given = {
-    member: flags.member,
+    member: flags.machine,
     at: flags.at,
     password,
     environment: await read(flags.envFile),

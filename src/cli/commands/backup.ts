@@ -18,7 +18,7 @@ import { backupsOf, setRepository, whileReading, withRepositoryFlags } from './b
 import { addRestore } from './backup-restore.ts';
 
 const examples = `Examples:
-  clusterctl backup set /mnt/usb/backup                    # a disk of this member
+  clusterctl backup set /mnt/usb/backup                    # a disk of this machine
   clusterctl backup set sftp:lab@nas:backup --ssh-key key  # any SSH server
   clusterctl backup set s3:s3.example.org/lab --env-file s3.env
   clusterctl backup versions thesis.tex
@@ -40,7 +40,7 @@ export function addBackup(program: Verb): void {
   verb('now', 'Make a backup now.').run(async session =>
     followBackup(session, (await session.client.startBackup()).operation),
   );
-  verb('check', 'Read the backups back now: check a part of the repository, and restore a sample.')
+  verb('check', 'Test the backups now: check a part of the repository, and restore a sample.')
     .option('--all', 'read the whole repository', false)
     .run(async (session, { all }) => {
       await followSteps(session, (await session.client.checkBackup({ readsAll: all })).operation);

@@ -11,7 +11,7 @@ import { addNotify } from './notify.ts';
 import { addVoters } from './voters.ts';
 
 const examples = `Examples:
-  clusterctl cluster add lab node-1a2b3c    # on your own computer, with the Tailscale name of a member
+  clusterctl cluster add lab node-1a2b3c    # on your own computer, with the Tailscale name of a machine
   clusterctl status                         # show the status of lab
   clusterctl --cluster other status         # show the status of another cluster
 `;
@@ -26,7 +26,7 @@ const clusterNoun: Noun<Row> = {
   columns: [
     { title: 'NAME', widthMin: 12, cell: ({ name }) => name },
     { title: 'CURRENT', widthMin: 7, cell: ({ isCurrent }) => (isCurrent ? 'yes' : '') },
-    { title: 'MEMBERS', cell: ({ members }) => members.join(', ') },
+    { title: 'MACHINES', cell: ({ members }) => members.join(', ') },
   ],
 };
 
@@ -57,7 +57,7 @@ export function addCluster(program: Verb): void {
     .verb('add', 'Add a cluster and switch to it.', ['table'])
     .withoutCluster()
     .argument('<CLUSTER>', 'local name for the cluster')
-    .argument('<MEMBER>', 'Tailscale name or address of any member')
+    .argument('<MACHINE>', 'Tailscale name or address of any machine')
     .run(add);
   cluster
     .command('use')
@@ -96,7 +96,7 @@ async function add(
     current: name,
     clusters: { ...clusters, [name]: [...new Set([host, ...addresses])] },
   });
-  note(shell, `Switched to cluster ${name} (${countText(members.length, 'member')}).`);
+  note(shell, `Switched to cluster ${name} (${countText(members.length, 'machine')}).`);
 }
 
 /** Returns the list of clusters. @throws CliError if `name` is not in the list */

@@ -40,7 +40,7 @@ export function addConfig(program: Verb): void {
   ).run(diff);
   withFile(
     'apply',
-    'Make the cluster match a file, all or nothing. Asks before it removes a user or ends a job.',
+    'Apply a configuration file. Makes all of its changes, or none. Asks before it removes a user or ends a job.',
   )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)

@@ -15,7 +15,7 @@ export function addTest(doctor: Verb): void {
   doctor
     .verb(
       'test',
-      'Try jobs, limits, GPUs, MPI, the shared folders and a pod, and print a report. Run this on a member.',
+      'Try jobs, limits, GPUs, MPI, the shared folders and a pod, and print a report. Run this on a machine of the cluster.',
       detailFormats,
       timeoutMs,
     )
@@ -90,7 +90,7 @@ async function test(session: Session): Promise<number> {
   await print(session, { machines, results, verdict: health.verdict, problems }, text);
   note(
     session.shell,
-    'ClusterOS was developed without real GPUs, Ubuntu or Tailscale. Please send us this report, also if everything passed. It has no secrets.',
+    'ClusterOS has never been tested with real GPUs, on Ubuntu, or with the servers of Tailscale. This report has no secrets, so you can attach it to a bug report.',
   );
   const hasRun = results.some(({ test, result }) => test === 'job' && result === 'passed');
   return hasRun && results.every(({ result }) => result === 'passed' || result === 'off')

@@ -10,7 +10,7 @@ const eventNoun: Noun<Event__Output> = {
     // Print UTC, because a cluster's machines may be in different time zones.
     { title: 'TIME', widthMin: 20, cell: ({ atMs }) => new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z') },
     { title: 'EVENT', widthMin: 18, cell: ({ event }) => event },
-    { title: 'MEMBER', widthMin: 8, cell: ({ member }) => member },
+    { title: 'MACHINE', widthMin: 8, cell: ({ member }) => member },
     { title: 'MESSAGE', cell: ({ message }) => message },
     {
       title: 'FIELDS',
@@ -27,10 +27,10 @@ const eventNoun: Noun<Event__Output> = {
 
 export function addEvents(program: Verb): void {
   program
-    .verb('events', 'Show the cluster history, including operator actions and member events.', formats)
+    .verb('events', 'Show the cluster history, including operator actions and machine events.', formats)
     .option('-w, --watch', `print the stored events, then new events as they occur, ${untilStopped}`, false)
     .option('--since <DURATION>', 'show only events from the last DURATION, such as 10m')
-    .option('--member <NAME>', 'show only events about this member', '')
+    .option('--machine <NAME>', 'show only events about this machine', '')
     .option('--local', 'show detailed events recorded by the local agent since it started', false)
     .run(events);
 }
@@ -38,11 +38,11 @@ export function addEvents(program: Verb): void {
 interface Flags {
   readonly watch: boolean;
   readonly since?: string;
-  readonly member: string;
+  readonly machine: string;
   readonly local: boolean;
 }
 
-async function events(session: Session, { watch, since, member, local }: Flags): Promise<void> {
+async function events(session: Session, { watch, since, machine: member, local }: Flags): Promise<void> {
   const { client } = session;
   const wanted = { sinceMs: since === undefined ? 0 : durationFrom('--since', since), local };
   const isWanted = (event: Event__Output) => member === '' || event.member === member;

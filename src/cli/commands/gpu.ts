@@ -11,7 +11,7 @@ import type { Session, Verb } from '../verb.ts';
 import { change } from './package.ts';
 
 const examples = `Examples:
-  clusterctl gpu enable   # install drivers on all present and future members
+  clusterctl gpu enable   # install drivers on all present and future machines
   clusterctl gpu list     # show each card
   clusterctl doctor test  # run a small job on each kind of card
 `;
@@ -27,7 +27,7 @@ export function addGpu(program: Verb): void {
   gpu
     .verb(
       'enable',
-      "Install a driver on each member whose GPUs have none. This accepts NVIDIA's licence.",
+      "Install a driver on each machine whose GPUs have none. This accepts NVIDIA's licence.",
       detailFormats,
       installTimeoutMs,
     )
@@ -42,11 +42,11 @@ export function addGpu(program: Verb): void {
   gpu
     .verb(
       'accept',
-      "Accept a member's present number of GPUs, and forget their Xid errors.",
+      "Accept a machine's present number of GPUs, and forget their Xid errors.",
       ['table'],
       moveTimeoutMsDefault,
     )
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .run(async ({ client, shell }, _flags, member: string) => {
       await client.acceptGpus({ member });
       note(shell, `${member} checks its GPUs again. Run "clusterctl gpu list" to see the result.`);
@@ -62,7 +62,7 @@ async function nvidiaKey({ client, shell }: Session, url: string): Promise<Buffe
     const { members } = await client.listMembers();
     if (members.some(({ facts }) => facts?.gpus.some(({ vendor }) => vendor === 'nvidia')))
       throw new CliError(exitCode.failed, problem, `get ${url} on another computer, and use --key FILE`);
-    return void note(shell, `${problem}. Run this command again when a member has an NVIDIA card.`);
+    return void note(shell, `${problem}. Run this command again when a machine has an NVIDIA card.`);
   }
 }
 
@@ -76,7 +76,7 @@ async function enable(session: Session, flags: ChangeFlags & { url: string; key?
   if (!flags.dryRun)
     await confirm(
       session.shell,
-      "This will install drivers on all members, and accept NVIDIA's licence.",
+      "This will install drivers on all machines, and accept NVIDIA's licence.",
       'enable',
       flags.yes ?? false,
     );
@@ -93,7 +93,7 @@ type Row = Gpu__Output & { readonly member: string };
 
 const known = (value: number, text: string) => (value < 0 ? '' : text);
 const columns: readonly Column<Row>[] = [
-  { title: 'MEMBER', cell: ({ member }) => member },
+  { title: 'MACHINE', cell: ({ member }) => member },
   { title: 'DEVICE', wide: true, cell: ({ device }) => device },
   { title: 'TYPE', cell: ({ type }) => type },
   { title: 'MODEL', cell: ({ model }) => model },
@@ -122,7 +122,8 @@ async function list(session: Session): Promise<number> {
       (each.facts?.gpuCount ?? 0) > 0 &&
       !nodes.some(node => node.member === each.name && node.memoryAvailableMib > 0),
   );
-  for (const { name } of silent) note(shell, `${name} has GPUs, but did not answer.`);
+  for (const { name } of silent)
+    note(shell, `${name} has GPUs, but did not answer in time. Try again in a minute.`);
   return silent.length > 0 || rows.some(({ health }) => health === 'failing')
     ? exitCode.unhealthy
     : exitCode.done;

@@ -11,7 +11,7 @@ import { plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
 const examples = `Examples:
-  clusterctl home data add images atlas:/mnt/raid        # a folder of the member atlas
+  clusterctl home data add images atlas:/mnt/raid        # a folder of the machine atlas
   clusterctl home data add scans nas:/scans --read-only  # an export of an NFS server
   clusterctl home data list
   clusterctl home data remove images
@@ -36,7 +36,7 @@ export function addData(home: Verb): void {
   const data = home
     .command('data')
     .description(
-      `Show a large folder of a member or a NAS on all members, in ${dataFolder}. It is in no backup.`,
+      `Show a large folder of a machine or a NAS on all machines, in ${dataFolder}. It is in no backup.`,
     )
     .addHelpText('before', examples);
   data
@@ -48,11 +48,14 @@ export function addData(home: Verb): void {
       .argument('<NAME>', `name of the folder in ${dataFolder}`)
       .option('--dry-run', 'show what would change, without changing anything', false)
       .option('--yes', 'do not ask for confirmation', false);
-  change('add', 'Mount a folder on all present and future members. Changes none of its files.')
-    .argument('<SOURCE>', 'MEMBER:/PATH (a folder of a member) or SERVER:/PATH (an export of an NFS server)')
+  change('add', 'Mount a folder on all present and future machines. Changes none of its files.')
+    .argument(
+      '<SOURCE>',
+      'MACHINE:/PATH (a folder of a machine) or SERVER:/PATH (an export of an NFS server)',
+    )
     .option('--read-only', 'let nobody change the files through this folder', false)
     .run(add);
-  change('remove', 'Unmount a folder on all members. Its files stay where they are.').run(remove);
+  change('remove', 'Unmount a folder on all machines. Its files stay where they are.').run(remove);
 }
 
 interface Flags {
@@ -112,7 +115,7 @@ export async function dataOutageText(
   const sentences = [
     `While ${name} is off, programs that use ${allListed(dataFolders, 'or')} wait, and their time limits run on.`,
     running.length > 0 && `These jobs may be among them: ${named}.`,
-    running.length === 0 && !isUnsure && 'No job is running on the other members.',
+    running.length === 0 && !isUnsure && 'No job is running on the other machines.',
     isUnsure && 'Run "squeue" to see all jobs.',
   ];
   return plain(sentences.filter(Boolean).join(' '));

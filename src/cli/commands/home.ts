@@ -16,20 +16,20 @@ import { repair } from './home-repair.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
-  clusterctl home set replicated          # keep copies on two members
+  clusterctl home set replicated          # keep copies on two machines
   clusterctl home set fs1:/export/lab     # use an NFS server
-  clusterctl home set /lustre/lab         # use a file system that all members have mounted
+  clusterctl home set /lustre/lab         # use a file system that all machines have mounted
   clusterctl service show home            # show the copies and the free space
   clusterctl home usage                   # show who uses the space
   clusterctl home use-disk atlas /dev/sdb # put a copy on a disk of atlas
-  clusterctl home data add images atlas:/mnt/raid   # show a large disk on all members
+  clusterctl home data add images atlas:/mnt/raid   # show a large disk on all machines
   clusterctl home verify                  # compare the two copies
 `;
 
 export function addHome(program: Verb): void {
   const home = program
     .command('home')
-    .description('Share the home folders, the projects and large data sets between the members.')
+    .description('Share the home folders, the projects and large data sets between the machines.')
     .addHelpText('before', examples);
   home
     .verb(
@@ -40,7 +40,7 @@ export function addHome(program: Verb): void {
     )
     .argument(
       '<STORAGE>',
-      'replicated (copies on two members), SERVER:/PATH (an NFS server), /PATH (a file system that all members have mounted), or none (each member has its own home folders)',
+      'replicated (copies on two machines), SERVER:/PATH (an NFS server), /PATH (a file system that all machines have mounted), or none (each machine has its own home folders)',
     )
     .option('--no-move', 'leave the files in the old storage, for example because it is lost')
     .option('--dry-run', 'show what would change, without changing anything', false)
@@ -65,19 +65,19 @@ export function addHome(program: Verb): void {
       detailFormats,
       homeTimeoutMsDefault,
     )
-    .argument('<NAME>', 'name or ID of the member')
-    .argument('<DISK>', 'the disk on that member, such as /dev/sdb')
+    .argument('<NAME>', 'name or ID of the machine')
+    .argument('<DISK>', 'the disk on that machine, such as /dev/sdb')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(useDisk);
   home
     .verb(
       'use-copy',
-      "Serve the shared folders from a member's copy, although it may lack the last changes.",
+      "Serve the shared folders from one machine's copy, although it may lack the last changes.",
       detailFormats,
       homeTimeoutMsDefault,
     )
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .option('--dry-run', 'show what would be lost, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(useCopy);
@@ -87,7 +87,7 @@ export function addHome(program: Verb): void {
   home
     .verb(
       'repair',
-      'Repair the file system of the replicated folders, and keep a way back.',
+      'Repair the file system of the shared folders. First saves its present state.',
       detailFormats,
       homeTimeoutMsDefault,
     )

@@ -91,7 +91,7 @@ async function forget(session: Session, flags: Flags): Promise<void> {
     'This will abandon the current Kubernetes cluster and start an empty one. All pods will stop, and all kubeconfigs will become invalid. Each machine will keep its old data in /var/lib/rancher/k3s.before-*. You will not be able to restore snapshots of the old cluster. Servers that are currently unreachable will leave the old cluster when they return.';
   if (!(await isConfirmed(session, what, 'forget', flags))) return;
   await client.forgetService({ service: 'k3s' });
-  shell.stdout.write('Abandoned the Kubernetes cluster. The members are starting an empty one.\n');
+  shell.stdout.write('Abandoned the Kubernetes cluster. The machines are starting an empty one.\n');
   hint(shell, 'run "clusterctl service show k3s" to see the progress');
 }
 
@@ -135,7 +135,7 @@ async function withDatastore(session: Session, wanted: string): Promise<string> 
   throw new CliError(
     exitCode.failed,
     wanted === ''
-      ? 'no reachable member has a Kubernetes datastore'
+      ? 'no reachable machine has a Kubernetes datastore'
       : `${wanted} has no Kubernetes datastore, or did not respond`,
     stores.length > 0
       ? 'run the command without --server to use the newest datastore'

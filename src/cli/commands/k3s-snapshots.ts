@@ -12,7 +12,7 @@ import type { Session, Verb } from '../verb.ts';
 const snapshotNoun = (nowMs: number): Noun<Snapshot__Output> => ({
   columns: [
     { title: 'SNAPSHOT', widthMin: 12, cell: ({ name }) => name },
-    { title: 'MEMBER', widthMin: 6, cell: ({ member }) => member },
+    { title: 'MACHINE', widthMin: 6, cell: ({ member }) => member },
     { title: 'AGE', widthMin: 4, cell: ({ atMs }) => ageText(nowMs - atMs) },
     { title: 'SIZE', cell: ({ bytes }) => sizeText(bytes) },
   ],

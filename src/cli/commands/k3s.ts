@@ -11,7 +11,7 @@ import { addSnapshots } from './k3s-snapshots.ts';
 import { addPackages } from './package.ts';
 
 const examples = `Examples:
-  clusterctl k3s enable                                # install Kubernetes on all members
+  clusterctl k3s enable                                # install Kubernetes on all machines
   clusterctl k3s kubeconfig --merge                    # add the cluster to ~/.kube/config
   clusterctl k3s snapshot save --name before-upgrade   # back up the Kubernetes datastore
   clusterctl k3s snapshot list                         # list the snapshots on all servers
@@ -25,12 +25,12 @@ export function addK3s(program: Verb): void {
     .description('Install Kubernetes, get a kubeconfig, and back up or recover its datastore.')
     .addHelpText('beforeAll', examples);
   k3s
-    .verb('enable', 'Install Kubernetes on all present and future members.', detailFormats, installTimeoutMs)
+    .verb('enable', 'Install Kubernetes on all present and future machines.', detailFormats, installTimeoutMs)
     .option('--dry-run', 'check and show the changes, without applying them', false)
     .run(async (session, { dryRun }) => {
       const code = await addPackages(session, { dryRun, yes: true }, ['clusteros-k3s']);
       if (code === exitCode.done && !dryRun)
-        hint(session.shell, 'run "clusterctl service show k3s" to watch the members join');
+        hint(session.shell, 'run "clusterctl service show k3s" to watch the machines join');
       return code;
     });
   k3s

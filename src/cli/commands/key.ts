@@ -34,11 +34,11 @@ export function addKey(program: Verb): void {
   key
     .verb(
       'rotate',
-      'Replace the cluster key on all members. Offline members get the new key when they reconnect.',
+      'Replace the cluster key on all machines. Offline machines get the new key when they reconnect.',
       detailFormats,
       moveTimeoutMsDefault,
     )
-    .option('--dry-run', 'show which members would get a new key, without changing anything', false)
+    .option('--dry-run', 'show which machines would get a new key, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run((session, flags: RotateFlags) => rotateKey(session, flags));
   addTailnetKey(key);
@@ -54,15 +54,15 @@ async function createKey(shell: Shell, out: string): Promise<void> {
   const path = resolve(out);
   await writeNewFile(path, `${randomBytes(clusterKeyBytes).toString('base64')}\n`, {
     code: exitCode.failed,
-    hint: 'to add nodes to this cluster, copy the existing key file to each new node. To create a key for a new cluster, choose another file name',
+    hint: 'to add machines to this cluster, copy the existing key file to each new machine. To create a key for a new cluster, choose another file name',
   });
   shell.stdout.write(`${path}\n`);
   note(
     shell,
     'Created a new cluster key. Anyone who has this key can join the cluster and read its secrets.',
   );
-  const copy = `ssh root@NODE 'umask 077; cat > ${defaultPath}' < ${path}`;
-  hint(shell, `copy the key to every node over an encrypted connection: ${copy}`);
+  const copy = `ssh root@MACHINE 'umask 077; cat > ${defaultPath}' < ${path}`;
+  hint(shell, `copy the key to every machine over an encrypted connection: ${copy}`);
   hint(shell, 'never put the key in command arguments, chat messages, issue trackers or repositories');
 }
 
@@ -97,7 +97,7 @@ export async function rotateKey(
     return exitCode.done;
   }
   const members = before.using.length + before.awaited.length;
-  const what = `This will replace ${before.key} on ${members === 1 ? 'one member' : `${members} members`}. Jobs will keep running, but commands may briefly fail.`;
+  const what = `This will replace ${before.key} on ${members === 1 ? 'one machine' : `${members} machines`}. Jobs will keep running, but commands may briefly fail.`;
   await confirm(shell, what, 'rotate', yes);
   const after = await rotate(false);
   await printKey(session, after, [

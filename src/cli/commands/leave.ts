@@ -53,7 +53,7 @@ async function leave(session: Session, { force, keepPackages, dryRun, yes }: Fla
   const plan = force || wasOut ? undefined : await planOf(session);
   const effects = [
     ...(plan?.effects ??
-      (wasOut ? [] : ['end the jobs on this machine. The cluster keeps it as a dead member'])),
+      (wasOut ? [] : ['end the jobs on this machine. The cluster keeps it as a dead machine'])),
     `stop the cluster's services here, and remove their accounts, mounts${keepPackages ? ' and settings' : ', settings and packages'}. No file of a user is deleted`,
   ];
   if (!(await confirmEffects(shell, effects, plan?.name ?? 'leave', { dryRun, yes }))) return;

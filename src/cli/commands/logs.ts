@@ -19,8 +19,8 @@ const bundleTimeoutMs = 150_000;
 
 export function addLogs(program: Verb): void {
   program
-    .verb('logs', 'Show a log of a member.', ['table'], 30_000)
-    .argument('<MEMBER>', 'name or ID of the member')
+    .verb('logs', 'Show a log of a machine.', ['table'], 30_000)
+    .argument('<MACHINE>', 'name or ID of the machine')
     .argument(
       '[UNIT]',
       'a systemd unit, or slurmd, slurmctld, slurmdbd, home, apt, upgrade or kernel',
@@ -35,7 +35,7 @@ export function addBundle(doctor: Verb): void {
   doctor
     .verb(
       'bundle',
-      'Save the logs and the state of all members in one file, without secrets.',
+      'Save the logs and the state of all machines in one file, without secrets.',
       ['table'],
       bundleTimeoutMs,
     )

@@ -30,31 +30,27 @@ export function addDrain(member: Verb): void {
   member
     .verb(
       'drain',
-      'Drain a member before maintenance. Prevents new jobs and pods from starting on the member, and waits until none are left.',
+      'Drain a machine before maintenance. Prevents new jobs and pods from starting on the machine, and waits until none are left.',
       detailFormats,
     )
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .option('--reason <TEXT>', 'reason shown to other users', 'drained by an operator')
     .option(
       '--deadline <DURATION>',
-      'maximum time to wait, such as 2h (default: no limit). After this time, the command exits with code 7 or, with --requeue, restarts the remaining work on other members',
+      'maximum time to wait, such as 2h (default: no limit). After this time, the command exits with code 7 or, with --requeue, restarts the remaining work on other machines',
     )
     .option(
       '--requeue',
-      'restart the remaining jobs and pods on other members after the deadline, or immediately if there is no deadline',
+      'restart the remaining jobs and pods on other machines after the deadline, or immediately if there is no deadline',
       false,
     )
-    .option('--no-wait', 'do not wait until the member is drained')
+    .option('--no-wait', 'do not wait until the machine is drained')
     .option('--dry-run', 'show what would happen, without changing anything', false)
     .addHelpText('before', examples)
     .run(drain);
   member
-    .verb(
-      'resume',
-      'Let a drained member accept new work again, whatever the reason for the drain was. Also cancels a reboot.',
-      detailFormats,
-    )
-    .argument('<NAME>', 'name or ID of the member')
+    .verb('resume', 'Let a drained machine accept new work again. Also cancels a reboot.', detailFormats)
+    .argument('<NAME>', 'name or ID of the machine')
     .run(async (session, _flags, wanted: string) => {
       const { client } = session;
       const { drain, name } = memberNamed((await client.listMembers()).members, wanted);
@@ -86,7 +82,7 @@ async function drain(
   const ofData = await dataOutageText(session, member);
   if (dryRun) {
     const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
-    const then = requeue ? `restart on other members ${moved}` : 'continue';
+    const then = requeue ? `restart on other machines ${moved}` : 'continue';
     const work = plain(member.workLeft.join('; '));
     shell.stdout.write(
       `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}${disruption && ` ${disruption}`}${ofData && ` ${ofData}`}\n`,
@@ -98,7 +94,11 @@ async function drain(
   const remaining = async () => {
     const now = (await client.listMembers()).members.find(each => each.id === id);
     if (!now)
-      throw new CliError(exitCode.notFound, `${name} is no longer a member`, 'run "clusterctl members"');
+      throw new CliError(
+        exitCode.notFound,
+        `${name} is no longer in the cluster`,
+        'run "clusterctl members"',
+      );
     if (now.drainPhase === '')
       throw new CliError(
         exitCode.failed,
@@ -120,7 +120,7 @@ async function drain(
         `${name} did not finish draining within ${spanText(limitMs)}: ${work}`,
         isOffline
           ? `${name} gets no new work. To finish the drain, start its agent. ${cancel}`
-          : `to restart the work on other members, run "clusterctl member drain ${name} --requeue". ${cancel}`,
+          : `to restart the work on other machines, run "clusterctl member drain ${name} --requeue". ${cancel}`,
       );
   }
   const state = wait ? 'is drained' : 'is no longer accepting new work';

@@ -29,21 +29,21 @@ export function addReboot(member: Verb): void {
   member
     .verb(
       'reboot',
-      'Reboot a member without losing work. Waits until the cluster can spare the member, drains it, reboots it, and resumes it when its checks pass. Members reboot one at a time.',
+      'Reboot a machine without losing work. Waits until the cluster can spare the machine, drains it, reboots it, and resumes it when its checks pass. Machines reboot one at a time.',
       detailFormats,
     )
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .option(
       '--deadline <DURATION>',
-      'maximum time to wait, such as 2h (default: no limit). After this time, the command exits with code 7 or, with --requeue, restarts the remaining work on other members',
+      'maximum time to wait, such as 2h (default: no limit). After this time, the command exits with code 7 or, with --requeue, restarts the remaining work on other machines',
     )
     .option(
       '--requeue',
-      'restart the remaining jobs and pods on other members after the deadline, or immediately if there is no deadline',
+      'restart the remaining jobs and pods on other machines after the deadline, or immediately if there is no deadline',
       false,
     )
-    .option('--force', 'reboot even if the cluster cannot spare the member', false)
-    .option('--no-wait', 'do not wait until the member is back')
+    .option('--force', 'reboot even if the cluster cannot spare the machine', false)
+    .option('--no-wait', 'do not wait until the machine is back')
     .option('--dry-run', 'show what would happen, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .addHelpText('before', examples)

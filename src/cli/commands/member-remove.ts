@@ -26,17 +26,17 @@ export function addRemove(member: Verb): void {
   member
     .verb(
       'remove',
-      'Remove a member permanently. It cannot rejoin with the same ID.',
+      'Remove a machine permanently. It cannot rejoin with the same ID.',
       detailFormats,
       homeTimeoutMsDefault,
     )
-    .argument('<NAME>', 'name or ID of the member')
-    .option('--force', 'remove the member even if it is online', false)
+    .argument('<NAME>', 'name or ID of the machine')
+    .option('--force', 'remove the machine even if it is online', false)
     .option('--dry-run', 'show what would happen, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .option(
       '--rotate',
-      'rotate the cluster key, munge key and k3s server token. By default, only the cluster key and munge key are rotated, and only if the member is dead or has left',
+      'rotate the cluster key, munge key and k3s server token. By default, only the cluster key and munge key are rotated, and only if the machine is dead or has left',
     )
     .option('--no-rotate', 'do not replace any keys')
     .addHelpText('before', examples)
@@ -59,13 +59,13 @@ async function remove(
     `This will permanently remove ${name} (ID: ${id}, state: ${state}).`,
     leavesSingleVoter(voters, others.length) && `It will ${problemText('single-voter')}.`,
     ['voter', 'leader'].includes(role) &&
-      'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
+      'This machine is a voter. If no other machine can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&
       `${name} has these roles: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
     dataFolders.length > 0 &&
       `Programs that use ${dataFolders.join(' or ')} will wait until ${name} joins again, or until you run "clusterctl home data remove".`,
     rotates &&
-      `The other members will get new keys because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
+      `The other machines will get new keys because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
   ]
     .filter(Boolean)
     .join(' ');
@@ -87,7 +87,7 @@ async function remove(
     return await print(
       session,
       { id, name, operation },
-      `${goesOn}: run "clusterctl operations" on another member.\n`,
+      `${goesOn}: run "clusterctl operations" on another machine.\n`,
     );
   note(shell, `${goesOn}.`);
   await followOperation(session, operation);

@@ -8,10 +8,10 @@ export function addRename(member: Verb): void {
   member
     .verb(
       'rename',
-      'Give a member another name. It keeps its identity, its tags and its host name.',
+      'Give a machine another name. It keeps its identity, its tags and its host name.',
       detailFormats,
     )
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .argument('<NEW>', 'the new name (lowercase letters, digits and -)')
     .option('--dry-run', 'show what would happen, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)

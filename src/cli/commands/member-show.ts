@@ -37,15 +37,15 @@ function linkColumns(title: string, direction: 'toMember' | 'toPeer'): Column<Li
 const pairNoun: Noun<LinkPair__Output> = {
   columns: [
     { title: 'PEER', widthMin: 8, cell: ({ peer }) => peer },
-    ...linkColumns('TO MEMBER', 'toMember'),
+    ...linkColumns('TO MACHINE', 'toMember'),
     ...linkColumns('TO PEER', 'toPeer'),
   ],
 };
 
 export function addShow(member: Verb): void {
   member
-    .verb('show', 'Show a member and its links to the peers that monitor it.', detailFormats)
-    .argument('<NAME>', 'name or ID of the member')
+    .verb('show', 'Show a machine and its links to the peers that monitor it.', detailFormats)
+    .argument('<NAME>', 'name or ID of the machine')
     .addHelpText('before', examples)
     .run(show);
 }
@@ -120,7 +120,7 @@ function sheetOf(
 /** Summarises in one sentence whether the problem lies with the member or with its links to some peers. */
 export function conclusionOf({ member, links }: GetMemberResponse__Output): string {
   const name = member?.name;
-  if (links.length === 0) return `No other member monitors ${name}.`;
+  if (links.length === 0) return `No other machine monitors ${name}.`;
   if (member?.state === 'left') return `${name} has left the cluster.`;
   const has = (link: Link__Output | null, ...states: string[]) => states.includes(link?.state ?? 'unknown');
   if (links.every(({ toMember }) => has(toMember, 'unknown', 'unwatched')))

@@ -17,10 +17,10 @@ export function addTag(member: Verb): void {
   member
     .verb(
       'tag',
-      'Set or remove tags on a member. All members can read the tags, so never put a secret in a tag.',
+      'Set or remove tags on a machine. All machines can read the tags, so never put a secret in a tag.',
       detailFormats,
     )
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .argument('<CHANGE...>', 'KEY=VALUE to set a tag, KEY- to remove it')
     .option('--dry-run', 'show the changes without making them', false)
     .addHelpText('before', examples)

@@ -21,7 +21,7 @@ export function addMember(program: Verb): void {
   const member = program
     .command('member')
     .description(
-      'Show, tag, drain, reboot, rename or remove a member, divide it between jobs and pods, or choose whether it votes.',
+      'Show, tag, drain, reboot, rename or remove a machine, divide it between jobs and pods, or choose whether it votes.',
     )
     .addHelpText('before', examples);
   addMembers(member, 'list');

@@ -34,17 +34,17 @@ const memberNoun: Noun<Member__Output> = {
 /** Adds `clusterctl members`, or its alias `clusterctl member list`. */
 export function addMembers(parent: Verb, name = 'members'): void {
   parent
-    .verb(name, 'List the members with their state, role and services.', formats)
-    .argument('[NAME...]', 'names or IDs of the members to show (default: all)')
+    .verb(name, 'List the machines with their state, role and services.', formats)
+    .argument('[NAME...]', 'names or IDs of the machines to show (default: all)')
     .option(
       '--state <STATE>',
-      `show only members in these states (comma-separated): ${memberStates.join(', ')}`,
+      `show only machines in these states (comma-separated): ${memberStates.join(', ')}`,
     )
     .option(
       '--role <ROLE>',
-      `show only members with these roles (comma-separated): ${memberRoles.join(', ')}`,
+      `show only machines with these roles (comma-separated): ${memberRoles.join(', ')}`,
     )
-    .option('-w, --watch', `print members as they change, ${untilStopped}`, false)
+    .option('-w, --watch', `print machines as they change, ${untilStopped}`, false)
     .run(members);
 }
 
@@ -76,7 +76,7 @@ async function members(session: Session, { state, role, watch }: Flags, names: s
     note(shell, summaryOf(reply, rows));
     const namesOf = (...states: string[]) =>
       rows.filter(each => states.includes(each.state)).map(({ name }) => name);
-    const checkMachine = '"clusterctl events --member NAME", then run "systemctl status node-agent" on NAME';
+    const checkMachine = '"clusterctl events --machine NAME", then run "systemctl status node-agent" on NAME';
     advise(shell, 'not responding', namesOf('suspect', 'dead'), checkMachine);
     advise(shell, 'experiencing high message loss', namesOf('degraded'), '"clusterctl member show NAME"');
   }
@@ -105,7 +105,7 @@ export function checkNames(members: readonly Member__Output[], names: readonly s
   if (unknown.length === 0) return;
   throw new CliError(
     exitCode.notFound,
-    `${unknown.length === 1 ? 'member' : 'members'} ${unknown.join(', ')} not found`,
+    `${unknown.length === 1 ? 'machine' : 'machines'} ${unknown.join(', ')} not found`,
     'run "clusterctl members -o name" to list the names',
   );
 }
@@ -119,7 +119,7 @@ export function memberNamed(members: readonly Member__Output[], wanted: string):
 /** Returns a summary such as `4 members (alive: 2, suspect: 1, left: 1). Leader: atlas, term 7. Quorum: 2 of 3 voters.` */
 function summaryOf(reply: MemberList__Output, rows: readonly Member__Output[]): string {
   const { members, leader, term, voters, votersAnswering, quorum } = reply;
-  const all = countText(members.length, 'member');
+  const all = countText(members.length, 'machine');
   const shown = rows.length === members.length ? all : `${rows.length} of ${all}`;
   const states = rows.length === 0 ? '' : ` (${tallyText(rows.map(({ state }) => state))})`;
   const led = leader === '' ? `No leader in term ${term}.` : `Leader: ${leader}, term ${term}.`;

@@ -30,7 +30,7 @@ export function addNotify(program: Verb): void {
     });
   changing(
     'heartbeat',
-    'Store an address that the leader pings every 30 s, so that its service notices when all machines are off.',
+    'Store the address of a monitoring service. The leader pings it every 30 s, so the service notices when all machines are off.',
   )
     .argument(
       '[FILE]',

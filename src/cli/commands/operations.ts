@@ -18,7 +18,7 @@ const operationNoun = (nowMs: () => number): Noun<Operation__Output> => ({
     { title: 'KIND', widthMin: 7, cell: ({ kind }) => kind },
     { title: 'SERVICE', cell: ({ service }) => service },
     { title: 'ROLE', widthMin: 10, cell: ({ role }) => role },
-    { title: 'MEMBER', cell: ({ member }) => member },
+    { title: 'MACHINE', cell: ({ member }) => member },
     { title: 'STATE', widthMin: 7, cell: ({ outcome }) => outcome },
     { title: 'STARTED', widthMin: 7, cell: ({ openedAtMs }) => `${ageText(nowMs() - openedAtMs)} ago` },
     {
@@ -39,11 +39,11 @@ const operationNoun = (nowMs: () => number): Noun<Operation__Output> => ({
 
 export function addOperations(program: Verb): void {
   const verb = program
-    .verb('operations', 'Show running and finished operations, such as a node joining SLURM.', formats)
+    .verb('operations', 'Show running and finished operations, such as a machine joining SLURM.', formats)
     .option('-w, --watch', `print operations as they change, ${untilStopped}`, false)
     .run(operations);
   verb
-    .verb('cancel', 'Stop an operation, and put back what it has changed.', ['table'])
+    .verb('cancel', 'Stop an operation, and undo its changes.', ['table'])
     .argument('<ID>', 'from "clusterctl operations"')
     .option('--dry-run', 'only show whether it can be cancelled', false)
     .run(cancel);
@@ -77,7 +77,7 @@ async function cancel(
     all = (await client.listOperations()).operations.filter(
       each => each.kind === 'move-storage' && each.id > id,
     );
-    return isMoving && all.length === 0 ? 'waiting for the members to take jobs again' : undefined;
+    return isMoving && all.length === 0 ? 'waiting for the machines to take jobs again' : undefined;
   });
   for (const back of all) {
     note(shell, `Operation ${back.id} moves the files back.`);
@@ -103,5 +103,8 @@ async function operations(session: Session, { watch }: { readonly watch: boolean
   note(shell, `${countText(operations.length, 'operation')}${outcomes && ` (${outcomes})`}.`);
   const [failure] = standingFailures(operations, ({ member }) => member);
   if (failure)
-    hint(shell, `${operationText(failure)}. For details, run "clusterctl events --member ${failure.member}"`);
+    hint(
+      shell,
+      `${operationText(failure)}. For details, run "clusterctl events --machine ${failure.member}"`,
+    );
 }

@@ -25,31 +25,31 @@ type Flags = ChangeFlags & { readonly tag?: readonly string[] };
 export function addPackage(program: Verb): void {
   const noun = program
     .command('package')
-    .description('Install Debian packages on all present and future members.')
+    .description('Install Debian packages on all present and future machines.')
     .addHelpText('before', examples);
   const changing = (parent: Verb, name: string, about: string) =>
     parent
       .verb(name, about, detailFormats, installTimeoutMs)
       .option('--dry-run', 'check and show the changes, without applying them', false)
       .option('--yes', 'do not ask for confirmation', false);
-  changing(noun, 'add', 'Install packages on all present and future members.')
+  changing(noun, 'add', 'Install packages on all present and future machines.')
     .argument('<NAME...>', 'names of Debian packages')
-    .option('--tag <KEY=VALUE>', 'install only on members with this tag; repeatable', collected)
+    .option('--tag <KEY=VALUE>', 'install only on machines with this tag; repeatable', collected)
     .run(addPackages);
   changing(
     noun,
     'remove',
-    'Remove packages from the list, and from the members where ClusterOS installed them.',
+    'Remove packages from the list, and from the machines where ClusterOS installed them.',
   )
     .argument('<NAME...>', 'names of Debian packages')
     .option('--tag <KEY=VALUE>', 'remove only the entry with this tag; repeatable', collected)
     .run(removePackages);
-  noun.verb('list', 'List the packages, and show whether each member has them.', formats).run(list);
+  noun.verb('list', 'List the packages, and show whether each machine has them.', formats).run(list);
   const source = noun.command('source').description('Add, remove and list apt sources.');
   changing(
     source,
     'add',
-    'Add an apt source to all members. Its owner can then run programs as root on them.',
+    'Add an apt source to all machines. Its owner can then run programs as root on them.',
   )
     .argument('<NAME>', 'a name of your choice')
     .argument('<URL>', 'address of the repository')
@@ -74,7 +74,7 @@ export function addPackage(program: Verb): void {
         }));
       },
     );
-  changing(source, 'remove', 'Remove an apt source from all members. Its packages stay installed.')
+  changing(source, 'remove', 'Remove an apt source from all machines. Its packages stay installed.')
     .argument('<NAME>', 'name of the source')
     .run((session, flags: Flags, name: string) =>
       change(session, flags, ({ aptSources: sources }) => {
@@ -134,7 +134,7 @@ async function list(session: Session): Promise<number> {
   const { packages } = await session.client.listPackages();
   const columns = [
     { title: 'PACKAGE', cell: ({ name }: Package__Output) => name },
-    { title: 'MEMBERS', cell: ({ tags }: Package__Output) => tagsText(tags) || 'all' },
+    { title: 'MACHINES', cell: ({ tags }: Package__Output) => tagsText(tags) || 'all' },
   ];
   await printList(session, { columns }, packages);
   return packages.length === 0 ? exitCode.done : printResults(session);
@@ -151,7 +151,7 @@ function resultOf({ name, state, services }: Member__Output) {
 async function printResults(session: Session): Promise<number> {
   const rows = (await session.client.listMembers()).members.filter(({ admitted }) => admitted).map(resultOf);
   const table = tableText<(typeof rows)[number]>([
-    { title: 'MEMBER', cell: ({ name }) => name },
+    { title: 'MACHINE', cell: ({ name }) => name },
     { title: 'STATE', cell: ({ state }) => state },
     { title: 'MESSAGE', cell: ({ detail }) => detail },
   ]);
@@ -159,7 +159,7 @@ async function printResults(session: Session): Promise<number> {
   if (rows.every(({ state }) => state !== 'failing')) return exitCode.done;
   hint(
     session.shell,
-    'the members keep trying, and still run jobs. Run "clusterctl package list" to see their state',
+    'the machines keep trying, and still run jobs. Run "clusterctl package list" to see their state',
   );
   return exitCode.unhealthy;
 }

@@ -16,8 +16,8 @@ import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
 const examples = `Examples:
-  clusterctl project add vision --member ada bob   # create /cluster/projects/vision
-  clusterctl project set vision --member cem --remove-member bob
+  clusterctl project add vision --user ada bob   # create /cluster/projects/vision
+  clusterctl project set vision --user cem --remove-user bob
   clusterctl project set vision --public           # let everybody read it
   clusterctl project repair vision                 # after bringing files into it
   clusterctl project list
@@ -26,8 +26,8 @@ const examples = `Examples:
 type Project = ClusterConfig['projects'][number];
 
 interface Flags {
-  readonly member?: readonly string[];
-  readonly removeMember?: readonly string[];
+  readonly user?: readonly string[];
+  readonly removeUser?: readonly string[];
   readonly quota?: string;
   readonly public?: boolean;
   readonly dryRun: boolean;
@@ -37,8 +37,8 @@ const projectNoun: Noun<Project> = {
   columns: [
     { title: 'NAME', widthMin: 8, cell: ({ name }) => name },
     { title: 'FOLDER', cell: ({ name }) => `${projectsFolder}/${name}` },
-    { title: 'MEMBERS', cell: ({ members }) => members.join(',') },
-    { title: 'READERS', cell: each => (each.public ? 'everybody' : 'members') },
+    { title: 'USERS', cell: ({ members }) => members.join(',') },
+    { title: 'READERS', cell: each => (each.public ? 'everybody' : 'its users') },
     { title: 'QUOTA', cell: ({ quota = '' }) => quota },
   ],
 };
@@ -58,25 +58,25 @@ export function addProject(program: Verb): void {
       .verb(name, about, detailFormats, homeTimeoutMsDefault)
       .argument('<PROJECT>', 'name of the project, which is also that of its group')
       .option('--dry-run', 'show what would change, without changing anything', false);
-  change('add', `Create a folder in ${projectsFolder}, and a group for its members.`)
-    .option('--member <USER...>', 'users who can change the files')
+  change('add', `Create a folder in ${projectsFolder}, and a group for its users.`)
+    .option('--user <USER...>', 'users who can change the files')
     .option(...quotaOption)
     .option(...publicOption)
     .run(add);
-  change('set', "Change a project's members, its readers and its quota.")
-    .option('--member <USER...>', 'users to add')
-    .option('--remove-member <USER...>', 'users to remove')
+  change('set', "Change a project's users, its readers and its quota.")
+    .option('--user <USER...>', 'users to add')
+    .option('--remove-user <USER...>', 'users to remove')
     .option(...quotaOption)
     .option(...publicOption)
-    .option('--no-public', 'let only the members read the files')
+    .option('--no-public', 'let only the users of the project read the files')
     .run(set);
-  change('remove', 'Remove all members from a project. Keeps its folder and its files.').run(
+  change('remove', 'Remove all users from a project. Keeps its folder and its files.').run(
     (session, { dryRun }, name: string) => changeProject(session, dryRun, name, () => []),
   );
   project
     .verb(
       'repair',
-      "Let all members change the files that were copied or moved into a project, and let your git trust the project's repositories.",
+      "Let all users of a project change the files that were copied or moved into it, and let your git trust the project's repositories.",
       ['table'],
     )
     .argument('<PROJECT>', 'name of the project')
@@ -96,12 +96,12 @@ async function repair(session: Session, name: string): Promise<number> {
   const { state, text, changed, withheld, ofSystem, failed, cause, repositories } = result;
   if (state !== 'done') throw new CliError(exitCode.failed, text);
   const lines = [
-    `Shared ${countText(changed, 'file')} with the members of ${name}.`,
+    `Shared ${countText(changed, 'file')} with the users of ${name}.`,
     ...(await trust(session, repositories)).map(path => `Your git now trusts ${path}.`),
     withheld > 0 &&
       `Left out ${withheld} that are private or have a second name. To share them, their owners run this command.`,
     ofSystem > 0 &&
-      `Left out ${ofSystem} that belong to root. To share them, root gives them to a member with "chown -R" first.`,
+      `Left out ${ofSystem} that belong to root. To share them, root gives them to a user with "chown -R" first.`,
     failed > 0 && `Could not change ${failed} (${cause}).`,
   ];
   for (const line of lines) if (line) note(session.shell, line);
@@ -121,7 +121,7 @@ async function trust(session: Session, repositories: readonly string[]): Promise
 
 async function add(
   session: Session,
-  { member: members = [], quota, public: isPublic, dryRun }: Flags,
+  { user: members = [], quota, public: isPublic, dryRun }: Flags,
   name: string,
 ): Promise<number> {
   const code = await changeConfig(session, { dryRun }, ({ projects }) => {
@@ -129,23 +129,23 @@ async function add(
       throw new CliError(exitCode.failed, `project ${name} already exists`, 'run "clusterctl project set"');
     return { projects: [...projects, { name, members, public: isPublic, ...quotaField(quota) }] };
   });
-  if (!dryRun) note(session.shell, `The members can use ${projectsFolder}/${name} from their next login on.`);
+  if (!dryRun) note(session.shell, `Its users can use ${projectsFolder}/${name} from their next login on.`);
   return code;
 }
 
 function set(
   session: Session,
-  { member = [], removeMember = [], quota, public: isPublic, dryRun }: Flags,
+  { user = [], removeUser = [], quota, public: isPublic, dryRun }: Flags,
   name: string,
 ): Promise<number> {
-  if (member.length + removeMember.length === 0 && quota === undefined && isPublic === undefined)
+  if (user.length + removeUser.length === 0 && quota === undefined && isPublic === undefined)
     throw usageError('no change was given', 'run "clusterctl project set --help"');
   return changeProject(session, dryRun, name, ({ members, ...rest }) => [
     {
       ...rest,
       ...quotaField(quota),
       ...(isPublic !== undefined && { public: isPublic || undefined }),
-      members: [...members, ...member].filter(each => !removeMember.includes(each)),
+      members: [...members, ...user].filter(each => !removeUser.includes(each)),
     },
   ]);
 }

@@ -12,7 +12,7 @@ const examples = `Examples:
   clusterctl run -- uname -r
   clusterctl run --tag gpu=yes --timeout 5m -- 'nvidia-smi -L | wc -l'   # one word is a shell script
 
-The exit code is 0 only if the command succeeded on every chosen member.
+The exit code is 0 only if the command succeeded on every chosen machine.
 Everyone who can see the cluster's history can read the command.
 `;
 const limitMsDefault = 60_000;
@@ -21,7 +21,7 @@ const graceMs = 30_000;
 
 interface Flags {
   readonly tag?: readonly string[];
-  readonly member?: readonly string[];
+  readonly machine?: readonly string[];
   readonly dryRun: boolean;
 }
 interface Result {
@@ -34,12 +34,12 @@ interface Result {
 
 export function addRun(program: Verb): void {
   program
-    .verb('run', 'Run a command as root on all members, or on some.', detailFormats, limitMsDefault)
+    .verb('run', 'Run a command as root on all machines, or on some.', detailFormats, limitMsDefault)
     .argument('<COMMAND...>', 'the command and its arguments, after --')
     .passThroughOptions()
-    .option('--tag <KEY=VALUE>', 'only members with this tag; repeatable', collected)
-    .option('--member <NAME>', 'only this member; repeatable', collected)
-    .option('--dry-run', 'show the members, without running anything', false)
+    .option('--tag <KEY=VALUE>', 'only machines with this tag; repeatable', collected)
+    .option('--machine <NAME>', 'only this machine; repeatable', collected)
+    .option('--dry-run', 'show the machines, without running anything', false)
     .addHelpText('before', examples)
     .run(run);
 }
@@ -49,13 +49,13 @@ const quoted = (word: string) =>
 
 async function run(
   session: Session,
-  { tag, member = [], dryRun }: Flags,
+  { tag, machine = [], dryRun }: Flags,
   words: readonly string[],
 ): Promise<number> {
   const script = (words.length === 1 ? words : words.map(quoted)).join(' ');
   const request = {
     script,
-    members: member.flatMap(each => each.split(',')),
+    members: machine.flatMap(each => each.split(',')),
     tags: tagsFrom(tag),
     timeoutS: Math.ceil(session.timeoutMs / 1000),
     dryRun,
@@ -65,7 +65,7 @@ async function run(
     await print(
       session,
       { script, members, offline },
-      `Would run on ${members.join(', ') || 'no member'}: ${script}\n`,
+      `Would run on ${members.join(', ') || 'no machine'}: ${script}\n`,
     );
     if (offline.length > 0) note(session.shell, `Offline: ${listed(offline)}.`);
     return exitCode.done;

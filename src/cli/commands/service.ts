@@ -19,7 +19,7 @@ const examples = `Examples:
 const partNoun: Noun<ServicePart__Output> = {
   columns: [
     { title: 'ROLE', widthMin: 10, cell: ({ report }) => report?.role ?? '' },
-    { title: 'MEMBER', widthMin: 6, cell: ({ member }) => member },
+    { title: 'MACHINE', widthMin: 6, cell: ({ member }) => member },
     { title: 'STATE', widthMin: 8, cell: stateText },
     { title: 'COPY', widthMin: 7, cell: copyText },
     { title: 'TOKEN', wide: true, cell: ({ report }) => String(report?.token ?? '') },
@@ -49,7 +49,7 @@ export function addService(program: Verb): void {
   service
     .verb(
       'show',
-      'Show which members run a service. The COPY column shows whether each standby has a current copy of the state.',
+      'Show which machines run a service. The COPY column shows whether each standby has a current copy of the state.',
       formats,
     )
     .argument('<SERVICE>', anyService)
@@ -59,7 +59,7 @@ export function addService(program: Verb): void {
   service
     .verb(
       'move',
-      'Move the exclusive role of a service, such as the SLURM controller. Waits until the role is ready on the target member.',
+      'Move the exclusive role of a service, such as the SLURM controller. Waits until the role is ready on the target machine.',
       formats,
       moveTimeoutMsDefault,
     )
@@ -68,7 +68,7 @@ export function addService(program: Verb): void {
     .allowExcessArguments()
     .hook('preAction', ({ args: [, extra] }) => {
       if (extra !== undefined)
-        throw usageError(`unexpected argument "${extra}"`, `to choose the target member, use --to ${extra}`);
+        throw usageError(`unexpected argument "${extra}"`, `to choose the target machine, use --to ${extra}`);
     })
     .run(async (session, { to }, name: string) =>
       printService(session, await session.client.moveService({ service: name, member: to })),
@@ -76,12 +76,12 @@ export function addService(program: Verb): void {
   service
     .verb(
       'rotate-key',
-      "Replace a service's key on all members. Waits until all reachable members are using the new key.",
+      "Replace a service's key on all machines. Waits until all reachable machines are using the new key.",
       detailFormats,
       moveTimeoutMsDefault,
     )
     .addArgument(movable())
-    .option('--dry-run', 'show which members would get a new key, without changing anything', false)
+    .option('--dry-run', 'show which machines would get a new key, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run((session, flags: RotateFlags, name: string) => rotateKey(session, flags, name));
   addRecovered(service);

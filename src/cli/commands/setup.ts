@@ -43,7 +43,7 @@ export function addSetup(program: Verb): void {
     program
       .verb(name, about, ['table'], waitTimeoutMsDefault)
       .withoutCluster()
-      .option('--name <NAME>', 'name of this member (default: the host name)')
+      .option('--name <NAME>', 'name of this machine (default: the host name)')
       .option('--address <IP>', "without Tailscale: this machine's address (default: chosen by its routes)")
       .addOption(
         new Option(
@@ -59,17 +59,17 @@ export function addSetup(program: Verb): void {
   verb('init', 'Create a cluster on this machine.')
     .option('--cluster-name <NAME>', 'name of the cluster (default: lab)')
     .option('--no-tailscale', 'use the local network instead of a tailnet')
-    .option('--no-shared-homes', 'give each member home folders of its own')
+    .option('--no-shared-homes', 'give each machine home folders of its own')
     .option('--no-accounting', 'do not record jobs; this also turns off fair share')
     .option('--no-fair-share', 'start jobs in the order of their submission')
-    .option('--no-mpi', 'do not install Open MPI on the members')
+    .option('--no-mpi', 'do not install Open MPI on the machines')
     .run((session, flags: Flags) => withSetupErrors(enrol(session, flags, undefined)));
   verb('join', 'Join a cluster with the ticket in the environment variable CLUSTER_TICKET.').run(
     (session, flags: Flags) =>
       withSetupErrors(enrol(session, flags, session.shell.env.CLUSTER_TICKET?.trim() ?? '')),
   );
   const inviting = program
-    .verb('invite', 'Print the line that makes one more machine join the cluster.', detailFormats)
+    .verb('invite', 'Print the command that adds one more machine to the cluster.', detailFormats)
     .option('--ttl <DURATION>', 'lifetime of the ticket, from 1s to 7d', ttlDefault)
     .option(
       '--ticket',
@@ -99,7 +99,7 @@ async function invite(session: Session, ttl: string): Promise<void> {
   const reply = await session.client.invite({ lifeMs });
   note(
     session.shell,
-    `To add a machine, run this line on it as root. The line is a secret, and works once within ${spanText(lifeMs)}:`,
+    `To add a machine, run this command on it as root. The command is a secret, and works once within ${spanText(lifeMs)}:`,
   );
   await print(session, reply, `${reply.line}\n`);
 }
@@ -179,7 +179,7 @@ async function agree(
   if (prepare && dryRun) note(shell, `This will install ${software.packages.join(', ')}.`);
   else if (prepare || dryRun)
     shell.stdout.write(names.map(name => `${name}${prepare ? ' ' : '\n'}`).join(''));
-  if (prepare || dryRun) note(shell, 'All checks passed.');
+  if (prepare || dryRun) note(shell, 'This machine can be set up.');
   return prepare || dryRun ? undefined : { kind };
 }
 
@@ -208,7 +208,7 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
     // install.sh goes on to add the release's apt source.
     if (flags.prepare) return void shell.stdout.write('clusteros-archive-keyring');
     return say(
-      `This machine is already a member of the cluster ${enrolment.membership.clusterName}. Nothing was changed.`,
+      `This machine is already in the cluster ${enrolment.membership.clusterName}. Nothing was changed.`,
     );
   }
   let plan = await enrolment.plan();
@@ -265,7 +265,7 @@ async function untilJoined(session: Session, enrolment: Enrolment, needsAccounti
   const own = members.find(each => each.id === id);
   const problems = own ? activeReports(own).filter(({ reason }) => reason !== '') : [];
   for (const { service, detail } of problems) note(shell, `warning: ${service}: ${detail}`);
-  const member = `${name} is a member of the cluster ${clusterName}`;
+  const member = `${name} is in the cluster "${clusterName}"`;
   if (own?.drainReasons.health || problems.some(({ reason }) => reason === 'job-failed'))
     throw new CliError(
       exitCode.unhealthy,

@@ -10,10 +10,10 @@ import { collected, countFrom, mibFrom, type Session, tagsFrom, type Verb } from
 import { tagsText } from './package.ts';
 
 const examples = `Examples:
-  clusterctl member share set --pod-cores 4 --pod-memory 16G   # give pods more of every member
-  clusterctl member share set --tag use=serving --gpus pods    # give these members' GPUs to Kubernetes
+  clusterctl member share set --pod-cores 4 --pod-memory 16G   # give pods more of every machine
+  clusterctl member share set --tag use=serving --gpus pods    # give these machines' GPUs to Kubernetes
   clusterctl member share set --tag use=course --gpu-shards 4  # let four jobs share each GPU
-  clusterctl member show atlas                          # show the shares of one member
+  clusterctl member show atlas                          # show the shares of one machine
 `;
 
 type Rule = ClusterConfig['shares'][number];
@@ -23,12 +23,12 @@ type Flags = ChangeFlags & { readonly tag?: readonly string[] };
 export function addShare(program: Verb): void {
   const noun = program
     .command('share')
-    .description('Divide the members between jobs, pods and people.')
+    .description('Divide the machines between jobs, pods and people.')
     .addHelpText('before', examples);
   const changing = (name: string, about: string) =>
     noun
       .verb(name, about, detailFormats, moveTimeoutMsDefault)
-      .option('--tag <KEY=VALUE>', 'only for members with this tag; repeatable', collected)
+      .option('--tag <KEY=VALUE>', 'only for machines with this tag; repeatable', collected)
       .option('--dry-run', 'show what would change, without changing anything', false)
       .option('--yes', 'do not ask for confirmation', false);
   const set = changing('set', 'Set shares. Jobs get the rest of each machine.');
@@ -56,7 +56,7 @@ export function addShare(program: Verb): void {
   );
   noun.verb('list', 'List the rules.', formats).run(async session => {
     const columns = [
-      { title: 'MEMBERS', cell: ({ tags }: Rule) => tagsText(tags) || 'all' },
+      { title: 'MACHINES', cell: ({ tags }: Rule) => tagsText(tags) || 'all' },
       { title: 'SHARES', cell: ({ tags: _tags, ...values }: Rule) => tagsText(values) },
     ];
     await printList(session, { columns }, (await configOf(session)).config.shares);

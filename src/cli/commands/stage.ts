@@ -25,7 +25,7 @@ export function addStage(program: Verb): void {
         throw new CliError(
           exitCode.failed,
           'you have no scratch space on this machine',
-          'run the command as a user of the cluster, on a member. "clusterctl status" shows problems with the space',
+          'run the command as a user of the cluster, on one of its machines. "clusterctl status" shows problems with the space',
         );
       const job = shell.env.SLURM_JOB_ID || shell.env.CLUSTEROS_WORKSPACE || undefined;
       const path = await stage(folder, { scratch, job, say: line => note(shell, line) });

@@ -37,7 +37,7 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   if (runs('slurm') > 1 && runs('home') === 0)
     note(
       shell,
-      'Each member has its own home folders. To learn how to share them, run "clusterctl home --help".',
+      'Each machine has its own home folders. To learn how to share them, run "clusterctl home --help".',
     );
   if (
     runs('backup') === 0 &&
@@ -59,7 +59,7 @@ async function workloadText(client: AdminClient, health: Health): Promise<string
   try {
     const { members, jobsRunning, jobsWaiting } = overviewOf(health, await client.getWorkload(), 0);
     const up = members.filter(({ isUp }) => isUp).length;
-    return `Nodes: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`;
+    return `Machines: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`;
   } catch (error) {
     // The agent has to query other members and SLURM, so a timeout here does not mean that the agent is hung.
     if (!(error instanceof AdminError) || error.reason !== 'timed-out') throw error;

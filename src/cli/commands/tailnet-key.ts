@@ -8,7 +8,7 @@ import { confirm, hint, note } from '../shell.ts';
 import { durationFrom, type Verb } from '../verb.ts';
 
 const examples = `Examples:
-  clusterctl key tailnet keep-client --id kXYZ --secret-file client.secret   # once, on any member
+  clusterctl key tailnet keep-client --id kXYZ --secret-file client.secret   # once, on any machine of the cluster
   clusterctl key tailnet create --ttl 15m                                    # for each new machine
 `;
 
@@ -49,7 +49,7 @@ export function addTailnetKey(program: Verb): void {
       );
       hint(
         shell,
-        'members no longer need their own copy of the client secret. Remove it from /etc/clusteros/tailscale.env on each machine',
+        'machines no longer need their own copy of the client secret. Remove it from /etc/clusteros/tailscale.env on each machine',
       );
     });
   keys

@@ -17,7 +17,7 @@ const gib = (mib: number) => (mib / 1024).toFixed(1);
 const used = (member: OverviewMember, text: string) => (member.memoryAvailableMib > 0 ? text : '-');
 
 const nodeColumns: readonly Column<OverviewMember>[] = [
-  { title: 'NODE', widthMin: 12, cell: ({ name }) => name },
+  { title: 'MACHINE', widthMin: 12, cell: ({ name }) => name },
   { title: 'STATE', widthMin: 8, cell: ({ state }) => state },
   { title: 'LOAD', widthMin: 5, cell: member => used(member, member.load.toFixed(2)) },
   {
@@ -59,7 +59,7 @@ const runningColumns = (nowMs: number): readonly Column<Job>[] => [
     title: 'STATE',
     cell: job => (job.state === 'RUNNING' ? timeLeftText(job, nowMs) : stateText(job.state)),
   },
-  { title: 'NODES', cell: ({ nodes }) => nodes },
+  { title: 'MACHINES', cell: ({ nodes }) => nodes },
 ];
 
 /** A table of their own leaves room for the reason. */
@@ -73,13 +73,13 @@ const podColumns: readonly Column<Overview['pods'][number]>[] = [
   { title: 'OWNER', widthMin: 8, cell: ({ owner }) => owner },
   { title: 'STATE', widthMin: 9, cell: ({ state }) => state },
   { title: 'RESTARTS', cell: ({ restarts }) => String(restarts) },
-  { title: 'NODE OR REASON', cell: ({ node, why }) => [node, why].filter(Boolean).join(': ') },
+  { title: 'MACHINE OR REASON', cell: ({ node, why }) => [node, why].filter(Boolean).join(': ') },
 ];
 
 const serviceColumns: readonly Column<Overview['podServices'][number]>[] = [
   { title: 'SERVICE', widthMin: 12, cell: ({ namespace, name }) => `${namespace}/${name}` },
   { title: 'OWNER', widthMin: 8, cell: ({ owner }) => owner },
-  { title: 'OPEN TO', cell: ({ isOnTailnet }) => (isOnTailnet ? 'tailnet' : 'members') },
+  { title: 'OPEN TO', cell: ({ isOnTailnet }) => (isOnTailnet ? 'tailnet' : 'cluster') },
   { title: 'ADDRESSES', cell: ({ addresses }) => addresses.join(' ') },
 ];
 
@@ -87,7 +87,7 @@ export function addTop(program: Verb): void {
   program
     .verb(
       'top',
-      'Show the job queue, the pods and the load on each member. Refreshes until you press Ctrl-C.',
+      'Show the job queue, the pods and the load on each machine. Refreshes until you press Ctrl-C.',
       detailFormats,
     )
     .run(top);

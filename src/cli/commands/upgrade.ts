@@ -35,7 +35,7 @@ export function addUpgrade(program: Verb): void {
   const noun = program
     .verb(
       'upgrade',
-      'Install the pending updates on all members, one at a time, without losing a job.',
+      'Install the pending updates on all machines, one at a time, without losing a job.',
       detailFormats,
       planTimeoutMs,
     )
@@ -52,7 +52,7 @@ export function addUpgrade(program: Verb): void {
     .addHelpText('before', examples)
     .run(upgrade);
   noun
-    .verb('status', 'Show the step of each member in the latest upgrade.', detailFormats)
+    .verb('status', 'Show the step of each machine in the latest upgrade.', detailFormats)
     .run(async session => show(session, (await session.client.getStatus()).upgrade));
   noun
     .verb('source', 'Get ClusterOS from another release from now on.', detailFormats, planTimeoutMs)
@@ -65,12 +65,12 @@ export function addUpgrade(program: Verb): void {
     .option('--yes', 'do not ask for confirmation', false)
     .run(useSource);
   for (const [name, state, about] of [
-    ['pause', 'paused', 'Begin no further member. A member that is installing finishes.'],
-    ['resume', 'running', 'Continue a paused upgrade, or try a failed member again.'],
+    ['pause', 'paused', 'Pause the upgrade. If a machine is installing updates now, it finishes first.'],
+    ['resume', 'running', 'Continue a paused upgrade, or try a failed machine again.'],
     [
       'abort',
       'aborted',
-      'End the upgrade. A member that is installing finishes, and upgraded members stay upgraded.',
+      'End the upgrade. If a machine is installing updates now, it finishes first. Finished machines keep their updates.',
     ],
   ] as const)
     noun
@@ -99,7 +99,7 @@ async function useSource(
 
 async function show(session: Session, status: UpgradeStatus__Output | null): Promise<number> {
   const table = tableText<UpgradeMember__Output>([
-    { title: 'MEMBER', cell: ({ member }) => member },
+    { title: 'MACHINE', cell: ({ member }) => member },
     { title: 'STEP', cell: ({ step }) => step },
     { title: 'MESSAGE', cell: ({ detail }) => detail },
   ]);
@@ -132,7 +132,7 @@ async function upgrade(session: Session, flags: Flags): Promise<number> {
     { title: 'PACKAGE', cell: ({ name }) => name },
     { title: 'FROM', cell: ({ from }) => from },
     { title: 'TO', cell: ({ to }) => to },
-    { title: 'MEMBERS', cell: ({ members }) => listed(members) },
+    { title: 'MACHINES', cell: ({ members }) => listed(members) },
   ]);
   const isNeeded = plan.members.length > 0;
   if (isTable(session) || flags.dryRun || !isNeeded)
@@ -142,8 +142,8 @@ async function upgrade(session: Session, flags: Flags): Promise<number> {
   const reboots =
     plan.rebooting.length > 0
       ? `It drains and reboots ${listed(plan.rebooting)}.`
-      : 'A member is drained and rebooted only if a package asks for it.';
-  const what = `This will upgrade ${countText(plan.members.length, 'member')}, one at a time. ${reboots} After a failure, only ClusterOS, k3s, Tailscale and the kernel are rolled back.`;
+      : 'A machine is drained and rebooted only if a package asks for it.';
+  const what = `This will upgrade ${countText(plan.members.length, 'machine')}, one at a time. ${reboots} After a failure, only ClusterOS, k3s, Tailscale and the kernel are rolled back.`;
   if (flags.dryRun) {
     note(shell, `${what} Nothing was changed.`);
     return exitCode.done;

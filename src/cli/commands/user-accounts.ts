@@ -12,7 +12,7 @@ import type { Session, Verb } from '../verb.ts';
 
 const accountNoun: Noun<MemberAccount__Output> = {
   columns: [
-    { title: 'MEMBER', widthMin: 8, cell: ({ member }) => member },
+    { title: 'MACHINE', widthMin: 8, cell: ({ member }) => member },
     { title: 'NAME', cell: ({ name }) => name },
     { title: 'UID', cell: ({ uid }) => String(uid) },
     { title: 'FORMER HOME', cell: ({ formerHome }) => formerHome },
@@ -23,7 +23,7 @@ export function addAccounts(user: Verb): void {
   user
     .verb(
       'find',
-      'Show the account with a name or UID on each member. Exits with code 6 if one UID is several people.',
+      'Show the account with a name or UID on each machine. Exits with code 6 if one UID is several people.',
       formats,
       moveTimeoutMsDefault,
     )
@@ -37,12 +37,12 @@ export function addAccounts(user: Verb): void {
   user
     .verb(
       'copy-files',
-      'Copy the home that a user had on a member into the shared one. Replaces nothing: a further home goes into a folder of its own.',
+      'Copy the home that a user had on one machine into the shared home. No file is replaced: a second home goes into a separate folder.',
       ['table'],
       homeTimeoutMsDefault,
     )
     .argument('<USER>', 'name of the user')
-    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NAME>', 'name or ID of the machine')
     .option('--dry-run', 'show the plan, without copying anything', false)
     .run(async (session, { dryRun }, name: string, member: string) => {
       const lines = await planOf(session, name, member);

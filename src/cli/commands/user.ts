@@ -16,7 +16,7 @@ import { addUsage } from './usage.ts';
 import { addAccounts, offerCopies } from './user-accounts.ts';
 
 const examples = `Examples:
-  clusterctl user add ada --ssh-key ada.pub        # create the user ada on all members
+  clusterctl user add ada --ssh-key ada.pub        # create the user ada on all machines
   clusterctl user add bob --ssh-key bob.pub --tailscale-login bob@example.com
   clusterctl user key ada laptop.pub desktop.pub   # replace ada's SSH keys
   clusterctl user set ada --sudo --max-gpus 2
@@ -73,12 +73,12 @@ export function addUser(program: Verb): void {
     .description('Add and remove users, show what they have used, and give them the web page.')
     .addHelpText('before', examples);
   user
-    .verb('list', 'List the users that ClusterOS creates on all members.', formats)
+    .verb('list', 'List the users that ClusterOS creates on all machines.', formats)
     .run(async session => printList(session, userNoun, (await configOf(session)).config.users));
   user
     .verb(
       'add',
-      'Add a user to all members. The user has the same UID everywhere, and logs in with an SSH key. Adopts an existing account.',
+      'Add a user to all machines. The user has the same UID everywhere, and logs in with an SSH key. Adopts an existing account.',
       detailFormats,
       homeTimeoutMsDefault,
     )
@@ -95,7 +95,7 @@ export function addUser(program: Verb): void {
       'home folder, for a lab that shares /home itself (default: /cluster/home/USER)',
     )
     .option(
-      '--also <MEMBER:FOLDER...>',
+      '--also <MACHINE:FOLDER...>',
       'if an existing account gets another UID: further places whose files are hers',
     )
     .option(...quotaOption)
@@ -105,7 +105,7 @@ export function addUser(program: Verb): void {
     .run(add);
   addSet(user);
   user
-    .verb('key', "Replace a user's SSH keys on all members.", detailFormats, moveTimeoutMsDefault)
+    .verb('key', "Replace a user's SSH keys on all machines.", detailFormats, moveTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
     .argument('<FILE...>', 'SSH public key files, or - for standard input')
     .option('--dry-run', 'show what would change, without changing anything', false)
@@ -116,7 +116,7 @@ export function addUser(program: Verb): void {
   user
     .verb(
       'remove',
-      "Remove a user from all members. Terminates the user's processes and cancels their jobs, but keeps their home folder.",
+      "Remove a user from all machines. Terminates the user's processes and cancels their jobs, but keeps their home folder.",
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -143,7 +143,7 @@ function addSet(user: Verb): void {
       homeTimeoutMsDefault,
     )
     .argument('<USER>', 'name of the user')
-    .option('--sudo', 'let the user become root on every member, without a password')
+    .option('--sudo', 'let the user become root on every machine, without a password')
     .option('--no-sudo', 'take that right away')
     .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
     .option('--remove-group <GROUP...>', 'groups to remove the user from')

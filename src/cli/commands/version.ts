@@ -15,7 +15,7 @@ const buildNoun: Noun<Build> = {
   columns: [
     { title: 'PROGRAM', cell: ({ program }) => program },
     { title: 'VERSION', widthMin: 7, cell: ({ version }) => version },
-    { title: 'NODE', widthMin: 8, cell: ({ node }) => node },
+    { title: 'MACHINE', widthMin: 8, cell: ({ node }) => node },
     { title: 'PROTOCOL', cell: ({ protocol }) => String(protocol) },
   ],
 };

@@ -19,7 +19,7 @@ const votingNoun: Noun<VotingNode__Output> = {
 
 export function addVoters(program: Verb): void {
   program
-    .verb('voters', 'Show which members vote and why, or set the number of voters.', formats)
+    .verb('voters', 'Show which machines vote and why, or set the number of voters.', formats)
     .option('--count <N>', 'set the number of voters: 1, 3 or 5')
     .run(async (session, { count }) => {
       const { client } = session;
@@ -31,13 +31,13 @@ export function addVoters(program: Verb): void {
 
 export function addVoterOverrides(member: Verb): void {
   for (const [name, override, about] of [
-    ['promote', 'always', 'Make a member a permanent voter.'],
-    ['demote', 'never', 'Prevent a member from voting.'],
+    ['promote', 'always', 'Make a machine a permanent voter.'],
+    ['demote', 'never', 'Prevent a machine from voting.'],
   ] as const)
     member
       .verb(name, `${about} Use --auto to let the leader choose again.`, formats)
-      .argument('<NAME>', 'name or ID of the member')
-      .option('--auto', 'let the leader choose whether the member votes', false)
+      .argument('<NAME>', 'name or ID of the machine')
+      .option('--auto', 'let the leader choose whether the machine votes', false)
       .run(async (session, { auto }, member: string) => {
         const change = { member, override: (auto ? 'none' : override) as VoterOverride };
         await printVoters(session, await session.client.changeVoting(change));
@@ -48,7 +48,7 @@ async function printVoters(session: Session, { wanted, nodes }: Voting__Output):
   await printList(session, votingNoun, nodes);
   const voting = nodes.filter(({ role }) => role === 'leader' || role === 'voter').length;
   if (!isTable(session)) return;
-  const when = nodes.length < wanted ? `the cluster has ${wanted} members` : 'enough nodes are ready';
+  const when = nodes.length < wanted ? `the cluster has ${wanted} machines` : 'enough machines are ready';
   const next = voting < wanted ? `add the remaining voters once ${when}` : 'demote the extra voters';
   if (voting !== wanted)
     note(session.shell, `Voters: ${voting} (target: ${wanted}). The leader will ${next}.`);
@@ -56,7 +56,7 @@ async function printVoters(session: Session, { wanted, nodes }: Voting__Output):
   if (demoted && voting === nodes.length && voting <= wanted)
     hint(
       session.shell,
-      `${demoted.name} keeps voting, because no other member can replace it. Add a machine${voting > 1 ? ', or reduce the number of voters with "clusterctl cluster voters --count"' : ''}`,
+      `${demoted.name} keeps voting, because no other machine can replace it. Add a machine${voting > 1 ? ', or reduce the number of voters with "clusterctl cluster voters --count"' : ''}`,
     );
   if (wanted === 1 && nodes.length >= 3)
     note(session.shell, 'warning: with one voter, the cluster has no leader whenever that voter is down');

@@ -24,7 +24,7 @@ export function addWait(program: Verb): void {
     )
     .requiredOption(
       '--for <CONDITION>',
-      'condition to wait for (repeatable): leader, healthy (with all earlier changes in effect), members=N (exactly N members are alive) or operations (none are running)',
+      'condition to wait for (repeatable): leader, healthy (with all earlier changes in effect), members=N (exactly N machines are alive) or operations (none are running)',
       (value: string, before: readonly string[] = []) => [...before, value],
     )
     .run(wait);

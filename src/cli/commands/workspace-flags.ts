@@ -15,7 +15,7 @@ const slurmSpellings = {
   cores: ['--cpus-per-task'],
   memory: ['--mem'],
   folder: ['--chdir'],
-  node: ['--nodelist'],
+  machine: ['--nodelist'],
   image: ['--container-image'],
 } as const;
 
@@ -38,7 +38,7 @@ export function withStartFlags(start: Verb): Verb {
     )
     .option('--image <IMAGE>', 'run all sessions in this container image, such as python:3.13')
     .option('-p, --partition <PARTITION>', 'SLURM partition')
-    .option('-w, --node <NAME>', 'run on this member');
+    .option('-w, --machine <NAME>', 'run on this machine');
   for (const [name, flags] of Object.entries(slurmSpellings))
     for (const flag of flags)
       start
@@ -71,7 +71,7 @@ function gpusFrom(text = '0'): string {
 
 /** Pure, but for the current folder. @throws CliError (usage) */
 export function wishFrom(flags: StartFlags, given: string | undefined, home: string): Wish {
-  const { jupyter, gpus, cores, memory, time, folder, image, partition, node } = flags;
+  const { jupyter, gpus, cores, memory, time, folder, image, partition, machine } = flags;
   const name = given ?? (jupyter ? 'notebook' : 'workspace');
   if (!/^[a-z][a-z0-9-]{0,30}$/.test(name))
     throw usageError(`invalid name "${name}"`, 'use lowercase letters, digits and -, starting with a letter');
@@ -88,6 +88,6 @@ export function wishFrom(flags: StartFlags, given: string | undefined, home: str
     memoryMib: memory === undefined ? undefined : mibFrom('--memory', memory.replace(/^\d+$/, '$&M')),
     image,
     partition,
-    node,
+    node: machine,
   };
 }

@@ -43,7 +43,7 @@ const columns: readonly Column<Workspace>[] = [
   { title: 'NAME', cell: ({ name }) => name },
   { title: 'JOB', cell: ({ job }) => job },
   { title: 'STATE', cell: ({ state }) => stateText(state.toUpperCase()) },
-  { title: 'NODE', cell: ({ node }) => node },
+  { title: 'MACHINE', cell: ({ node }) => node },
   { title: 'LEFT', cell: ({ left }) => left },
   { title: 'KIND', cell: ({ kind }) => kind },
 ];
@@ -51,7 +51,7 @@ const columns: readonly Column<Workspace>[] = [
 export function addWorkspace(program: Verb): void {
   const noun = program
     .command('workspace')
-    .description('Run your notebook or editor in a job on a compute node.')
+    .description('Run your notebook or editor in a job.')
     .addHelpText('before', examples);
   const about =
     'Start a workspace, and print its link or the SSH configuration for your own computer. If it already runs, print that again.';
@@ -92,7 +92,7 @@ function chosen(workspaces: readonly Workspace[], wanted: string | undefined): W
   throw new CliError(
     exitCode.notFound,
     'you have no such workspace',
-    'run "clusterctl workspace start" on a member',
+    'run "clusterctl workspace start" on a machine of the cluster',
   );
 }
 
@@ -127,7 +127,7 @@ async function jobFor(session: Session, wish: Wish): Promise<string> {
     return present.job;
   }
   if (node === undefined && !existsSync(folder))
-    throw usageError(`the folder ${folder} does not exist`, 'if only one machine has it, add --node');
+    throw usageError(`the folder ${folder} does not exist`, 'if only one machine has it, add --machine');
   return await submitWorkspace(runnerOf(session), wish, {
     ...(kind === 'editor' && { WORKSPACE_KEY: await hostKey(session) }),
     ...(image && { SLURM_CLUSTEROS_IMAGE: image, SLURM_CLUSTEROS_PINNED: await pinned(session, image) }),
@@ -194,7 +194,7 @@ async function startNotebook(session: Session, wish: Wish): Promise<number> {
     throw new CliError(exitCode.failed, `job ${job} only has the name of a notebook`, 'choose another name');
   note(
     shell,
-    'Open this link on your own computer. Keep it to yourself: whoever has it can run programs as you.',
+    'Open this link on your own computer. Keep it to yourself: anyone who has it can run programs as you.',
   );
   await print(session, { name: own.name, job, link }, `${link}\n`);
   return exitCode.done;

@@ -28,7 +28,7 @@ function changesBetween(
   const changed = after.entries.flatMap(({ who, role, account }) => {
     const known = former.get(who);
     if (known?.role === role && known.account === account) return [];
-    const missing = accounts.has(account ?? '') ? '' : ', which does not exist on this member';
+    const missing = accounts.has(account ?? '') ? '' : ', which does not exist on this machine';
     const own = account === undefined ? '' : ` with the account ${account}${missing}`;
     return [`${who} is now ${articles[role]} ${role}${own}${known ? ` (previously ${known.role})` : ''}`];
   });

@@ -41,9 +41,9 @@ export async function runOnce(
     return { exitCode: Number(status), output: text, isCut: size > outputBytesMax };
   }
   const run = view.runs.find(each => each.id === id && each.nodes.includes(view.self.id));
-  if (!run) throw new Error('the leader has not committed this command for this member');
+  if (!run) throw new Error('the leader has not committed this command for this machine');
   if (!isRecent(view, run.atMs, startWithinMs))
-    throw new Error("the request is too old, or this member's clock is wrong");
+    throw new Error("the request is too old, or this machine's clock is wrong");
   await host.ensureFolder(folder, { mode: 0o700 });
   await host.writeFile(`${folder}/command`, `${run.script}\n`, { mode: 0o600 });
   await host.writeFile(`${folder}/wrapper`, wrapper(run.timeoutS), { mode: 0o600 });

@@ -28,7 +28,9 @@ function whoIs(uid: number, { cluster, survey }: People): string {
   const inCluster = former === undefined ? 'no user of the cluster' : `the cluster's former ID for ${former}`;
   const warnings = [
     ...(locals.length > 1 ? ["Each of them gets the owner's rights"] : []),
-    ...(isPerson(uid) && uid > cluster.lastId ? ['A new user can get this UID, and so these files'] : []),
+    ...(isPerson(uid) && uid > cluster.lastId
+      ? ['A new user can get this UID, and would then own these files']
+      : []),
   ];
   return [locals.length === 0 ? inCluster : `${inCluster}, but ${locals.join(', and ')}`, ...warnings].join(
     '. ',

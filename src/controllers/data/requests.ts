@@ -58,7 +58,7 @@ async function inspectOwn(host: Host, source: string, count: Count): Promise<Ins
   const { path } = sourceOf({ source });
   const disk = await checkSource(host, path);
   const isContainer = (await textOf(host, '/run/systemd/container')) !== undefined;
-  if (isContainer) throw new Error('this member has no kernel of its own, and so cannot serve a folder');
+  if (isContainer) throw new Error('this machine has no kernel of its own, so it cannot serve a folder');
   await needPrograms(host, 'server');
   const contents = await count({ what: path, type: 'none', options: ['bind'] }, `${source} ${disk.id}`);
   if (contents.isEmpty && disk.mountPoint === '/')

@@ -71,7 +71,7 @@ export const settingsValidator = ({ counterparts }: Pick<Context, 'counterparts'
         ...found.lines.map(line => `- ${oneLine(line)}`),
         '- it has only this copy, and is in no backup',
       );
-      disruptions.push(`open ${source} to the users of all members, as far as the modes of its files allow`);
+      disruptions.push(`open ${source} to the users of all machines, as far as the modes of its files allow`);
     }
     const added = folders.filter(each => !before.folders.includes(each)).map(({ name }) => name);
     return { settings: { folders, added, lastPort }, changes, disruptions };
@@ -99,7 +99,7 @@ async function examine(
   if ('refused' in answer) {
     const where = member
       ? `on ${machine},`
-      : `${machine} is not a member, and mounting it as an NFS server has failed:`;
+      : `${machine} is not in the cluster, and mounting it as an NFS server has failed:`;
     return { refused: `${where} ${answer.refused}` };
   }
   const { contents, disk, remarks } = answer;
@@ -127,7 +127,7 @@ async function removalText(
     `unmount ${pathOf(folder)}, so programs that use it can fail`,
     ...(users.length > 0 ? [`Those of ${listed(users)} have it open`] : []),
     isOfMember(folder)
-      ? `On ${sourceOf(folder).machine}, a program keeps what it has open until it ends. On other members, it loses what it has not saved`
+      ? `On ${sourceOf(folder).machine}, a program keeps what it has open until it ends. On other machines, it loses what it has not saved`
       : 'A program keeps what it has open until it ends',
   ];
   return sentences.join('. ');

@@ -57,7 +57,7 @@ const settings: SettingsValidator = {
     const was = new Set(before?.trustedNetworks);
     const is = new Set(after.trustedNetworks);
     const changes = [
-      ...[...is.difference(was)].map(each => `${each} can reach every port on the members`),
+      ...[...is.difference(was)].map(each => `${each} can reach every port on the machines`),
       ...[...was.difference(is)].map(each => `${each} is no longer trusted`),
     ];
     return { settings: { ...after }, changes };

@@ -24,7 +24,7 @@ const options = { timeoutMs: commandTimeoutMs };
 export function upkeepGroup(peers: readonly string[], currentView: () => Promise<ClusterView>): RoleGroup {
   const steps = [
     {
-      what: 'member names may not resolve',
+      what: 'machine names may not resolve',
       warns: 'machine-upkeep',
       run: (host: Host, view: ClusterView) => keepHostNames(host, view, peers),
     },

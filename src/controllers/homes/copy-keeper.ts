@@ -271,7 +271,7 @@ export class CopyKeeper {
   async #failOver(replica: Replica, why: string): Promise<void> {
     const { view, volume } = replica;
     await this.#commit(replica, { kind: 'fail-over' });
-    const nameOf = (copy: Copy | undefined) => memberAt(view, copy)?.name ?? 'a removed member';
+    const nameOf = (copy: Copy | undefined) => memberAt(view, copy)?.name ?? 'a removed machine';
     const from = nameOf(volume.server);
     const to = nameOf(volume.standby);
     this.#notify({

@@ -101,7 +101,7 @@ function disruptionsOf(
   before: HomeSettings,
   { storage, move, moveFiles }: HomeSettings,
 ): readonly string[] {
-  const where = storage === 'none' ? 'one member. The others start with empty folders' : storage;
+  const where = storage === 'none' ? 'one machine. The others start with empty folders' : storage;
   const texts = [
     move &&
       `start no job until the running ones have ended, everybody has logged out, and all files in ${sharedFolder} have moved to ${where}`,
@@ -154,7 +154,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
       return { settings: after, changes: [] };
     const changes = [`shared folders: ${storage} (was: ${before.storage})`];
     if (storage === 'replicated' && able.length === 1)
-      changes.push('there will be only one copy, because only one member can store it');
+      changes.push('there will be only one copy, because only one machine can store it');
     if (move) changes.push(problemText('originals-kept'));
     for (const { name, home } of userSettingsIn(view)?.users ?? [])
       if (!isShared(home)) changes.push(`the home of ${name} stays in ${home}`);
@@ -189,6 +189,6 @@ async function refusalOf(
   if (isPath(storage)) return await sharingProblem(host, view, counterparts, { path: storage, isDryRun });
   if (storage !== 'replicated' || able > 0) return undefined;
   const why = (await softwareObstacle(host)) ?? (await systemDiskObstacle(host));
-  const refusal = 'no member can store the shared folders';
+  const refusal = 'no machine can store the shared folders';
   return why === undefined ? refusal : `${refusal}: ${view.self.name} ${sentenceOf(why)}`;
 }

@@ -126,7 +126,7 @@ export class MountRole implements RoleGroup {
     } catch (error) {
       return { state: 'starting', detail: messageOf(error) };
     }
-    const detail = mustBeIdle ? 'waiting for the running jobs and the other members' : 'preparing the move';
+    const detail = mustBeIdle ? 'waiting for the running jobs and the other machines' : 'preparing the move';
     return { state: 'starting', detail, status: { readyVersion: view.settings[service]?.version ?? 0 } };
   }
 }

@@ -215,7 +215,9 @@ async function startMount(host: Host, view: ClusterView, memory: MountMemory): P
   } catch (error) {
     memory.quietAttempts -= 1;
     memory.failure =
-      memory.quietAttempts < 0 ? error : new Waiting('mount', 'waiting for the storage to admit this member');
+      memory.quietAttempts < 0
+        ? error
+        : new Waiting('mount', 'waiting for the storage to admit this machine');
     throw memory.failure;
   }
 }

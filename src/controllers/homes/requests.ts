@@ -75,7 +75,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
     async 'home.checkDisk'(host, { path }) {
       const obstacle = await softwareObstacle(host);
       if (obstacle !== undefined)
-        throw new Error(`that member can have no copy, because it ${sentenceOf(obstacle)}`);
+        throw new Error(`that machine can have no copy, because it ${sentenceOf(obstacle)}`);
       return { disk: await checkDisk(host, path, await neededBytes()) };
     },
     async 'home.checkCopy'(host, { id }) {

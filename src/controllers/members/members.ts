@@ -30,7 +30,7 @@ export const membersController = {
       const changes = Object.keys({ ...before, ...after }).flatMap(name => {
         const was = textOf(before[name]?.tags);
         const is = textOf(after[name]?.tags);
-        const note = view.nodes.some(each => each.name === name) ? '' : ', which is not a member yet';
+        const note = view.nodes.some(each => each.name === name) ? '' : ', which is not in the cluster yet';
         return was === is ? [] : `tags of ${name}${note}: ${is} (was: ${was})`;
       });
       return { settings: after, changes };

@@ -117,14 +117,14 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
       return { refused, path: ['packages', ...(culprit ? [after.packages.indexOf(culprit)] : [])] };
     const changes = [
       ...(changesDrivers
-        ? [url ? 'install a driver on each member whose GPUs have none' : 'stop installing GPU drivers']
+        ? [url ? 'install a driver on each machine whose GPUs have none' : 'stop installing GPU drivers']
         : []),
       ...(release ? [`get ClusterOS from ${release.url}`] : []),
       ...without(before.sources, after.sources).map(({ name }) => `remove the apt source ${name}`),
       ...newSources.map(({ name, url }) => `add the apt source ${name} (${url})`),
       ...without(before.packages, after.packages).map(each =>
         partOf(each.name)
-          ? `stop installing ${each.name} on new members; it stays where it is, because the cluster may be using it`
+          ? `stop installing ${each.name} on new machines; it stays where it is, because the cluster may be using it`
           : `remove ${each.name} from ${placeOf(each)}, where ClusterOS installed it and nothing else needs it`,
       ),
       ...added.map(each => `install ${each.name} on ${placeOf(each)}`),
@@ -132,9 +132,9 @@ export const settingsValidator = (counterparts: Counterparts): SettingsValidator
     const removed = without(before.packages, after.packages).map(({ name }) => name);
     const disruptions = [
       ...(removed.length > 0 ? [`remove ${removed.join(', ')} from the package list`] : []),
-      ...(release ? [`let the owner of ${release.url} run programs as root on all members`] : []),
+      ...(release ? [`let the owner of ${release.url} run programs as root on all machines`] : []),
       ...newSources.map(
-        ({ name }) => `let the owner of the apt source ${name} run programs as root on all members`,
+        ({ name }) => `let the owner of the apt source ${name} run programs as root on all machines`,
       ),
     ];
     return { settings: after, changes, disruptions };

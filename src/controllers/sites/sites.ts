@@ -83,7 +83,7 @@ export class Distances implements RoleGroup {
     const storageMs = await farthestCopyMs(view, measure);
     this.#samples = new Map([...this.#samples].filter(([address]) => asked.has(address)));
     if (!isKnown)
-      return [{ ...report, state: 'starting', detail: 'measuring the distance to the other members' }];
+      return [{ ...report, state: 'starting', detail: 'measuring the distance to the other machines' }];
     if (!saved || saved.near !== near)
       await host.writeFile(this.#file, JSON.stringify({ near }), { mode: 0o600 });
     return [withProblems({ ...report, status: near ? { near } : {} }, slownessOf(storageMs))];

@@ -143,7 +143,7 @@ async function copyOf(
   const user = settingsIn(view)?.users.find(each => each.name === name);
   const account = await formerAccount(host, listFile, name);
   if (!user || !account || !isShared(user.home) || isShared(account.home))
-    throw new Error(`${name} has no former home on this member`);
+    throw new Error(`${name} has no former home on this machine`);
   if (account.uid !== user.uid) throw new Error(problemText('uid-pending', { name }));
   if (!(await host.which('rsync'))) throw new Error(problemText('rsync-missing'));
   const from = account.home;

@@ -131,7 +131,7 @@ export function warningsAbout(before: UserSettings, after: UserSettings): readon
       .filter(each => rootGroups.includes(each))
       .map(
         each =>
-          `the group ${each} can make ${user.name} root on every member, and so an administrator of the cluster`,
+          `the group ${each} can make ${user.name} root on every machine, which makes her an administrator of the cluster`,
       ),
   );
 }

@@ -148,7 +148,7 @@ async function removalsIn(host: Host, before: UserSettings, after: UserSettings)
     if (kept) return kept.home === home ? [] : `leave the files of ${name} in ${home}`;
     const count = jobs?.filter(each => each.uid === uid).length;
     return [
-      `remove ${name} from all members and terminate the user's processes. The home folder is kept, and so is an account that a machine had before`,
+      `remove ${name} from all machines and terminate the user's processes. The home folder is kept, and so is an account that a machine had before`,
       ...(count === 0
         ? []
         : [`cancel ${count === undefined ? 'all jobs' : countText(count, 'job')} of ${name}`]),

@@ -43,12 +43,12 @@ export class K3sAgent {
     const skew = anyServer && !running ? skewOf(versionOf(own.member), versionOf(anyServer)) : undefined;
     if (skew !== undefined) throw new ServiceError(skew, { isPermanent: true });
     if (isLeaving && !running)
-      throw new Waiting('ready', "k3s has stopped: this node's role is being unassigned");
+      throw new Waiting('ready', "k3s has stopped: this machine's role is being unassigned");
     const joins = server ? urlOf(server.ip) : joinLineOf(config);
     if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
     const hasToken = (await host.readFile(files.joinToken)) !== undefined;
     if (installation?.kind !== 'agent' || installation.token !== assignment.token || !hasToken)
-      return this.#admission(view, assignment, 'ask the coordinator to admit this node');
+      return this.#admission(view, assignment, 'ask the coordinator to admit this machine');
     const text = agentConfig(own, settingsIn(view), joins);
     const wanted = restartSettingsOf(text);
     // Until the node has joined, also rewrite the configuration if the server address changes. Otherwise, k3s would keep trying the old
@@ -67,14 +67,18 @@ export class K3sAgent {
       restarts.ready(view.nowMs);
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
-    if (isLeaving) throw new Waiting('ready', "this node's role is being unassigned");
+    if (isLeaving) throw new Waiting('ready', "this machine's role is being unassigned");
     // Keep reporting a previously ready node as ready while the coordinator is not responding.
     if (running && !status && restarts.wasReady) return undefined;
     const key = `${config} ${assignment.token}`;
     const life = { running, key, output: await logOf(host, 'agent'), nowMs: view.nowMs };
     const failure = restarts.failure(life);
     if (fixedByCoordinator.has(failure))
-      return this.#admission(view, assignment, `ask the coordinator to admit this node again (${failure})`);
+      return this.#admission(
+        view,
+        assignment,
+        `ask the coordinator to admit this machine again (${failure})`,
+      );
     if (!running)
       return restarts.start(life, 'start k3s as an agent', async () => {
         const { clusterId } = view;

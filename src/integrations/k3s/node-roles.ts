@@ -173,8 +173,8 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
 function drainProgress(status: Awaited<ReturnType<typeof ownStatus>>): Partial<ServiceReport> {
   const draining = (detail: string) => ({ state: 'draining' as const, detail: oneLine(detail) });
   const unknown = (why: string) => ({ ...draining(''), problems: [newProblem('pods-unknown', { why })] });
-  if (!status) return unknown('cannot list the pods on this node: the coordinator is not responding');
+  if (!status) return unknown('cannot list the pods on this machine: the coordinator is not responding');
   if (!status.isCordoned) return unknown('node has not been cordoned yet');
   if (status.podsLeft.length === 0) return { state: 'drained' };
-  return draining(`pods are still on the node: ${status.podsLeft.join(', ')}`);
+  return draining(`pods are still on the machine: ${status.podsLeft.join(', ')}`);
 }

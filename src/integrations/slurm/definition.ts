@@ -23,7 +23,7 @@ export const slurm: Definition = {
   },
   flags: {
     accounting:
-      'Enable job accounting when SLURM starts for the first time, or as soon as a member has `slurmdbd` and MariaDB.',
+      'Enable job accounting when SLURM starts for the first time, or as soon as a machine has `slurmdbd` and MariaDB.',
     fifo: 'With `accounting`, let jobs start in the order of their submission, without fair share.',
   },
   copiedState: {

@@ -87,7 +87,7 @@ function withoutEnroot(path: string): string {
 export async function resolveImage(name: string, say: Say): Promise<string> {
   if (isFile(name)) {
     if (existsSync(name)) return resolve(withoutEnroot(name));
-    throw new JobError(`the image file ${name} does not exist`, 'put it in a folder that all members share');
+    throw new JobError(`the image file ${name} does not exist`, 'put it in a folder that all machines share');
   }
   const image = referenceFrom(name);
   const records = `${homedir()}/.cache/clusteros/images`;

@@ -37,7 +37,7 @@ def free_port():
             return port
         except OSError:
             continue
-    sys.exit(f"other programs have the ports {first} to {last}: choose another machine with --node, and tell an administrator")
+    sys.exit(f"other programs have the ports {first} to {last}: choose another machine with --machine, and tell an administrator")
 
 
 def hide_base_url(web_app):

@@ -27,7 +27,7 @@ if [ -n "$image" ]; then
 elif is_unsynced_project || ! has_jupyter "${python[@]}"; then
   PATH=$PATH:~/.local/bin
   command -v uv >/dev/null || fail 'found neither JupyterLab 4 nor uv: ask an administrator to run "clusterctl package add clusteros-uv"'
-  say 'getting Jupyter with uv'
+  say 'getting JupyterLab with uv, which can take minutes the first time'
   # uv puts Jupyter on top of the environment. It changes only a project that it already manages.
   base=(--no-project ${environment:+--python "${python[0]}"})
   [ ! -e uv.lock ] || base=()

@@ -30,7 +30,7 @@ export const backup = {
   },
   'backup-nowhere': {
     severity: 'warning',
-    text: 'no backup can be made, because every storage member is offline',
+    text: 'no backup can be made, because every storage machine is offline',
     subject: '',
     afterMs: retryMs,
     explainedByAny: away,
@@ -41,7 +41,7 @@ export const backup = {
   },
   'backup-not-shared': {
     severity: 'refusal',
-    text: 'the members do not share their folders, so a backup would have no files',
+    text: 'the machines do not share their folders, so a backup would have no files',
     fix: 'run "clusterctl home set replicated" first',
   },
   'password-missing': {
@@ -58,7 +58,7 @@ export const backup = {
     severity: 'notice',
     text: 'forget the present password, which the earlier backups need. "clusterctl backup password" prints it',
   },
-  'restic-missing': { severity: 'refusal', text: 'no member has restic', fix: 'add it to "packages"' },
+  'restic-missing': { severity: 'refusal', text: 'no machine has restic', fix: 'add it to "packages"' },
   'target-silent': { severity: 'refusal', text: '{path} does not respond', fix: 'check its disk' },
   'target-not-mounted': {
     severity: 'refusal',
@@ -73,7 +73,7 @@ export const backup = {
   },
   'restore-needs-k3s': {
     severity: 'refusal',
-    text: 'only the objects of Kubernetes are not restored',
+    text: 'everything is restored except the Kubernetes objects',
     fix: 'run "clusterctl k3s enable", and then "clusterctl backup restore --kubernetes"',
   },
   'objects-refused': {

@@ -21,7 +21,7 @@ import { users } from './users.ts';
 
 /** By the title of their section in the reference. */
 export const sections = {
-  'Members and the leader': cluster,
+  'Machines and the leader': cluster,
   Operations: operations,
   'All services': roles,
   SLURM: slurm,

@@ -14,7 +14,7 @@ export const data = {
   },
   'data-no-member': {
     severity: 'error',
-    text: 'programs that use {path} wait, because {machine} is not a member',
+    text: 'programs that use {path} wait, because {machine} is not in the cluster',
     fix: 'let a machine with that name and that disk join, or run "clusterctl home data remove {name}"',
     state: 'away',
     subject: '{path}',
@@ -83,7 +83,7 @@ export const data = {
   },
   'data-has-home': {
     severity: 'refusal',
-    text: '{path} contains the home of {user}, and whoever has her UID on another member could log in as her',
+    text: '{path} contains the home of {user}, so anyone with her UID on another machine could log in as her',
     fix: 'choose a folder that has only data',
   },
   'data-replaceable': {
@@ -104,7 +104,7 @@ export const data = {
   },
   'data-wrong-type': {
     severity: 'refusal',
-    text: '{path} is on a file system of the type {type}, which a member cannot serve',
+    text: '{path} is on a file system of the type {type}, which a machine cannot serve',
     fix: 'choose a disk with ext4, XFS, btrfs or ZFS, or name the NFS server that has the files',
   },
 } as const satisfies Entries;

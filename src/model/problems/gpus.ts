@@ -6,7 +6,7 @@ export const gpus = {
   'gpus-lost': {
     severity: 'warning',
     text: 'the machine has {count:#GPU} instead of {former}',
-    fix: 'check the cards, or accept that with "clusterctl gpu accept {member}"',
+    fix: 'check the cards, or accept the new number with "clusterctl gpu accept {member}"',
   },
   'gpu-integrated': {
     severity: 'notice',
@@ -72,7 +72,7 @@ export const gpus = {
   'blackwell-needs-open': {
     severity: 'notice',
     text: "NVIDIA's closed driver, which cannot run the Blackwell card",
-    fix: 'drain the member, and purge {driver}',
+    fix: 'drain the machine, and purge {driver}',
   },
   'blackwell-needs-release': {
     severity: 'notice',

@@ -50,7 +50,7 @@ export const health = {
   'memory-lost': {
     severity: 'error',
     text: 'the machine has {mib} MiB of memory instead of {formerMib}',
-    fix: 'check its modules, or accept that with "clusterctl member resume {member}"',
+    fix: 'check its memory modules, or accept the new size with "clusterctl member resume {member}"',
   },
   'gres-offers-bad-gpu': {
     severity: 'error',
@@ -58,17 +58,17 @@ export const health = {
   },
   'ufw-blocks': {
     severity: 'error',
-    text: 'ufw keeps the other members from connecting to this machine, so jobs fail',
+    text: 'ufw keeps the other machines from connecting to this machine, so jobs fail',
     fix: 'run "ufw prepend allow {source}"',
   },
   'firewalld-blocks': {
     severity: 'error',
-    text: 'firewalld keeps the other members from connecting to this machine, so jobs fail',
+    text: 'firewalld keeps the other machines from connecting to this machine, so jobs fail',
     fix: 'run "firewall-cmd --permanent --zone=trusted --add-{source}" and "firewall-cmd --reload"',
   },
   'firewall-blocks': {
     severity: 'error',
-    text: 'a firewall keeps the other members from connecting to this machine, so jobs fail',
+    text: 'a firewall keeps the other machines from connecting to this machine, so jobs fail',
     fix: 'allow all traffic {source}; "nft list ruleset" shows the rules',
   },
   'script-unsafe': {
@@ -86,7 +86,7 @@ export const health = {
   'machine-upkeep': { severity: 'warning', text: '{what}: {cause}' },
   'inhibitor-missing': {
     severity: 'warning',
-    text: 'logind does not list the lock',
+    text: 'logind does not list the lock that prevents this machine from suspending',
     fix: 'see "journalctl -u {unit}"',
   },
 } as const satisfies Entries;

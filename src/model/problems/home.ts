@@ -40,7 +40,7 @@ export const home = {
   },
   'home-nowhere': {
     severity: 'error',
-    text: 'waiting for a member that can store the shared folders: {why}',
+    text: 'waiting for a machine that can store the shared folders: {why}',
     check: 'home',
     state: 'down',
     afterMs: 15 * 60_000,
@@ -113,7 +113,7 @@ export const home = {
   },
   'folder-open': {
     severity: 'warning',
-    text: 'users can create folders in {path}, and so run code as a new user',
+    text: 'users can create folders in {path}, so they could run code as a user who is added later',
     fix: 'run "chmod 755 {path}"',
   },
   'foreign-home': {
@@ -137,7 +137,7 @@ export const home = {
   },
   'originals-kept': {
     severity: 'notice',
-    text: 'the originals of the files are kept',
+    text: 'ClusterOS keeps the original files',
     fix: '"clusterctl events" will say where',
   },
   'path-missing': { severity: 'refusal', text: '{path} does not exist', fix: 'mount the file system' },
@@ -153,7 +153,7 @@ export const home = {
   },
   'path-not-shared': {
     severity: 'refusal',
-    text: '{path} is not the folder that the other members have',
+    text: '{path} is not the folder that the other machines have',
     fix: 'mount the shared file system there',
   },
   'already-moving': {

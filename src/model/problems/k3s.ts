@@ -98,8 +98,8 @@ export const k3s = {
   },
   'token-refused': {
     severity: 'error',
-    text: "{what}: the servers rejected this node's token ({line})",
-    fix: 'the node will request a new one from the coordinator',
+    text: "{what}: the servers rejected this machine's token ({line})",
+    fix: 'the machine will request a new one from the coordinator',
     afterMs: recoveryMs,
   },
   'datastore-differs': {
@@ -117,7 +117,7 @@ export const k3s = {
   },
   'server-starting': {
     severity: 'error',
-    text: '{what}: the server that this node is joining is still starting ({line})',
+    text: '{what}: the server that this machine is joining is still starting ({line})',
     afterMs: recoveryMs,
     explainedByAny: ['k3s-down'],
   },
@@ -176,12 +176,12 @@ export const k3s = {
   },
   'version-skew': {
     severity: 'error',
-    text: 'k3s {own} on this node is newer than {server} on the servers',
+    text: 'k3s {own} on this machine is newer than {server} on the servers',
     fix: 'update the servers first',
   },
   'version-too-old': {
     severity: 'error',
-    text: 'k3s {own} on this node is more than three minor versions older than {server} on the servers',
+    text: 'k3s {own} on this machine is more than three minor versions older than {server} on the servers',
     fix: 'update k3s',
   },
   'version-below-minimum': {

@@ -60,7 +60,7 @@ export const kubernetes = {
   },
   'share-pending': {
     severity: 'progress',
-    text: 'pods get their whole share when the running jobs have ended',
+    text: 'pods get their full share of the machine when the running jobs have ended',
   },
   'cores-unconfined': { severity: 'warning', text: 'pods can use the cores of jobs: {cause}' },
   'no-gpu-runtime': {

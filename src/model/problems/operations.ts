@@ -28,28 +28,28 @@ export const operations = {
   'voter-needed': { severity: 'refusal', text: '{obstacle}', fix: 'start it or remove it, and try again' },
   'only-voter': {
     severity: 'refusal',
-    text: '{member} is the only voter, and no other member can replace it',
-    fix: 'start or add another member and try again',
+    text: '{member} is the only voter, and no other machine can replace it',
+    fix: 'start or add another machine and try again',
   },
   'only-k3s-server': {
     severity: 'refusal',
     text: '{member} is the only Kubernetes server',
-    fix: 'install k3s on another member first',
+    fix: 'install k3s on another machine first',
   },
   'join-irreversible': {
     severity: 'refusal',
-    text: 'the cluster keeps trying to give each member its roles, and ends this when the role has moved',
-    fix: 'to take the member out of use, run "clusterctl member drain"',
+    text: 'the cluster keeps trying to start this role until the role moves to another machine',
+    fix: 'to take the machine out of use, run "clusterctl member drain"',
   },
   'leave-irreversible': {
     severity: 'refusal',
-    text: 'the member would keep a role that it must not have any more',
+    text: 'the machine would keep a role that the configuration no longer gives it',
     fix: 'first give it the role back with "clusterctl config edit". If it is lost, run "clusterctl member remove"',
   },
   'move-irreversible': {
     severity: 'refusal',
-    text: 'some files are in each storage',
-    fix: 'if a member is lost, remove it. To go back, run "clusterctl home set {from}"',
+    text: 'some files have moved already, and others are still in the old storage',
+    fix: 'if a machine is lost, remove it. To go back, run "clusterctl home set {from}"',
   },
   'went-offline': { severity: 'refusal', text: '{names} went offline', fix: 'run the command again' },
 } as const satisfies Entries;

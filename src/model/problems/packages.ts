@@ -36,7 +36,7 @@ export const packages = {
   'autoremove-needed': {
     severity: 'error',
     text: 'apt would also change {name}',
-    fix: 'run "apt-get autoremove" on this member',
+    fix: 'run "apt-get autoremove" on this machine',
   },
   'package-record-damaged': {
     severity: 'error',
@@ -103,7 +103,7 @@ export const packages = {
   'no-boot-fallback': {
     severity: 'notice',
     text: 'the boot loader cannot fall back to the old kernel',
-    fix: 'stay near the machine',
+    fix: 'stay near the machine, so that you can choose the old kernel if the new one does not boot',
   },
   'k3s-unpackaged': {
     severity: 'notice',
@@ -112,7 +112,7 @@ export const packages = {
   },
   'sources-differ': {
     severity: 'refusal',
-    text: 'the members would get different versions of {name} ({versions})',
+    text: 'the machines would get different versions of {name} ({versions})',
     fix: 'give them the same apt source',
   },
   'other-distribution': {

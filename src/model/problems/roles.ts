@@ -6,7 +6,7 @@ export const roles = {
   'role-starting': {
     severity: 'warning',
     text: '{detail}',
-    fix: 'if it does not get further, run "clusterctl service show {service}"',
+    fix: 'if it makes no progress, run "clusterctl service show {service}"',
     state: 'stuck',
     afterMs: 15 * 60_000,
     explainedByAny: [...homeOutage, 'slurm-down', 'k3s-down', ...leaderless],
@@ -20,7 +20,7 @@ export const roles = {
   'from-newer-agent': {
     severity: 'warning',
     text: '{code} ({args})',
-    fix: 'this member\'s agent is newer, so run "clusterctl status" there',
+    fix: 'this machine\'s agent is newer, so run "clusterctl status" there',
   },
   'unit-failed': { severity: 'error', text: '{cause}', afterMs: retryMs },
   'systemd-slow': {
@@ -34,15 +34,15 @@ export const roles = {
     text: 'the agent had to {action} several times, and now waits between attempts',
     fix: 'see {place}',
   },
-  'role-moved': { severity: 'progress', text: '{role} has moved to another node' },
+  'role-moved': { severity: 'progress', text: '{role} has moved to another machine' },
   'stale-token': {
     severity: 'error',
-    text: 'rejected an outdated {service} {role} role assignment: its token is {token}, but this node has already used token {newest}',
+    text: 'rejected an outdated {service} {role} role assignment: its token is {token}, but this machine has already used token {newest}',
   },
   'fencing-damaged': {
     severity: 'error',
     text: '{file} is damaged, so outdated role assignments cannot be detected',
-    fix: 'check which roles this node has ("clusterctl members"), then delete the file',
+    fix: 'check which roles this machine has ("clusterctl members"), then delete the file',
   },
   'program-missing': {
     severity: 'error',
@@ -57,7 +57,7 @@ export const roles = {
   'settings-unreadable': {
     severity: 'error',
     text: 'the {what} were written by a newer version of ClusterOS',
-    fix: 'upgrade ClusterOS on this member',
+    fix: 'upgrade ClusterOS on this machine',
   },
   'cannot-check': {
     severity: 'warning',

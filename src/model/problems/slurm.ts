@@ -47,20 +47,20 @@ export const slurm = {
   },
   'lease-ended': {
     severity: 'error',
-    text: '{what} failed: this node lost contact with a majority of the voters, or its agent did not respond in time ({output})',
+    text: '{what} failed: this machine lost contact with a majority of the voters, or its agent did not respond in time ({output})',
     fix: 'the agent will restart slurmctld',
     afterMs: retryMs,
     explainedByAny: leaderless,
   },
   'lease-expired': {
     severity: 'error',
-    text: 'this node lost contact with a majority of the voters, so slurmctld must not run here',
+    text: 'this machine lost contact with a majority of the voters, so slurmctld must not run here',
     afterMs: retryMs,
     explainedByAny: leaderless,
   },
   unconfirmed: {
     severity: 'error',
-    text: "slurmctld is paused, because the leader does not confirm this node's role in time",
+    text: "slurmctld is paused, because the leader does not confirm this machine's role in time",
     fix: 'check its disk and network',
     explainedByAny: leaderless,
   },
@@ -72,8 +72,8 @@ export const slurm = {
   },
   'munge-key-rejected': {
     severity: 'error',
-    text: '{what} failed: this node and the controller use different munge keys, or their clocks differ ({output})',
-    fix: 'to find out which, run "munge -n" on this node and pipe its output to "unmunge" on the controller',
+    text: '{what} failed: this machine and the controller use different munge keys, or their clocks differ ({output})',
+    fix: 'to find out which, run "munge -n" on this machine and pipe its output to "unmunge" on the controller',
     afterMs: retryMs,
     explainedByAny: slurmOutage,
   },
@@ -91,7 +91,7 @@ export const slurm = {
   },
   'credential-expired': {
     severity: 'error',
-    text: '{what} failed: the clocks on this node and the controller are several minutes apart ({output})',
+    text: '{what} failed: the clocks on this machine and the controller are several minutes apart ({output})',
     fix: 'synchronise them with NTP ("timedatectl set-ntp true")',
   },
   'clock-skew': {
@@ -116,7 +116,7 @@ export const slurm = {
   },
   'protocol-mismatch': {
     severity: 'error',
-    text: '{what} failed: this node and the controller are running incompatible SLURM versions ({output})',
+    text: '{what} failed: this machine and the controller are running incompatible SLURM versions ({output})',
     fix: 'compare them with "clusterctl members -o json"',
   },
   'version-mismatch': {
@@ -191,13 +191,13 @@ export const slurm = {
   },
   'newer-copy': {
     severity: 'error',
-    text: 'could not fetch the newer copy of the queue from another node',
+    text: 'could not fetch the newer copy of the queue from another machine',
     fix: 'the agent is trying again',
     afterMs: recoveryMs,
   },
   'no-copy': {
     severity: 'error',
-    text: "no standby node has a copy of the previous controller's queue",
+    text: "no standby machine has a copy of the previous controller's queue",
     fix: 'start that controller again (check "clusterctl members")',
   },
   'slurm-upkeep': {
@@ -212,11 +212,11 @@ export const slurm = {
   'slurm-settings-unreadable': {
     severity: 'progress',
     text: 'cannot read the SLURM settings in log entry {version} ({why})',
-    fix: 'upgrade ClusterOS on this node, or apply the settings again',
+    fix: 'upgrade ClusterOS on this machine, or apply the settings again',
   },
   'limits-off': {
     severity: 'warning',
-    text: 'the limits of users have no effect',
+    text: 'the limits of users have no effect, because accounting is off',
     fix: 'see "Turn on accounting" in slurm.md',
     subject: '',
   },
@@ -245,7 +245,7 @@ export const slurm = {
   'accounting-not-installed': {
     severity: 'refusal',
     text: 'slurmdbd or MariaDB is not installed on {names}',
-    fix: 'run "clusterctl package add {packages}". That skips a member with MySQL',
+    fix: 'run "clusterctl package add {packages}". That command skips machines that have MySQL',
   },
   'not-registered': {
     severity: 'error',
@@ -257,7 +257,7 @@ export const slurm = {
   'resources-rejected': {
     severity: 'error',
     text: 'the controller rejects the resources of {member} ({why})',
-    fix: 'it registers again when it is idle',
+    fix: 'the agent registers the machine again when it is idle',
   },
   'node-not-usable': {
     severity: 'error',
@@ -284,21 +284,21 @@ export const slurm = {
   },
   'drained-in-slurm': {
     severity: 'warning',
-    text: 'the node is drained in SLURM ({why})',
+    text: 'the machine is drained in SLURM ({why})',
     fix: 'to use it again, run "clusterctl member resume {member}"',
     explainedBy: ['member-drained-in-slurm'],
     isQuiet: true,
   },
   'resumes-in-slurm': {
     severity: 'warning',
-    text: 'the node is drained in SLURM ({why})',
+    text: 'the machine is drained in SLURM ({why})',
     fix: 'the agent resumes it when its checks pass',
     explainedBy: ['member-unfit'],
   },
   'resources-pending': {
     severity: 'notice',
-    text: 'jobs get the new resources once the node is idle',
-    fix: 'to hurry that, drain it',
+    text: 'jobs get the new resources once the machine is idle',
+    fix: 'to get them sooner, drain the machine',
   },
   'jobs-unconfined': {
     severity: 'notice',
@@ -331,12 +331,12 @@ export const slurm = {
   },
   'queue-unknown': {
     severity: 'refusal',
-    text: 'terminate an unknown number of jobs, because the queue cannot be read (run the command on a node where "squeue" works)',
+    text: 'terminate an unknown number of jobs, because the queue cannot be read (run the command on a machine where "squeue" works)',
   },
   'array-too-large': {
     severity: 'refusal',
     text: 'cannot cancel job {id} because its array index range is invalid or too large',
-    fix: 'run scancel on a member',
+    fix: 'run scancel on a machine of the cluster',
   },
   'no-job-history': {
     severity: 'refusal',

@@ -79,7 +79,7 @@ export const storage = {
   },
   'copy-lost': {
     severity: 'error',
-    text: '{what}, so this member does not serve',
+    text: '{what}, so this machine does not serve',
     fix: 'see "When a copy is lost" in docs/files.md',
   },
   'copy-offline': { severity: 'error', text: '{what}', fix: 'see "journalctl --dmesg"' },
@@ -161,7 +161,7 @@ export const storage = {
   'not-a-disk': {
     severity: 'refusal',
     text: '{path} is not a disk',
-    fix: 'run "lsblk" on that member to list the disks',
+    fix: 'run "lsblk" on that machine to list the disks',
   },
   'disk-not-empty': {
     severity: 'refusal',

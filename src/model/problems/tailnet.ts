@@ -4,22 +4,22 @@ import type { Entries } from './entry.ts';
 export const tailnet = {
   shields: {
     severity: 'warning',
-    text: "Tailscale's shields are up, so no member can connect to it",
+    text: "Tailscale's shields are up, so no machine can connect to it",
     fix: 'run "tailscale set --shields-up=false"',
   },
   key: {
     severity: 'warning',
-    text: 'its Tailscale key expires on {day}, and it then drops out of the cluster',
+    text: 'its Tailscale key expires on {day}. After that day, the machine drops out of the cluster',
     fix: 'choose "Disable key expiry" for {device} in Tailscale\'s admin console',
   },
   'key-urgent': {
     severity: 'error',
-    text: 'its Tailscale key expires on {day}, and it then drops out of the cluster',
+    text: 'its Tailscale key expires on {day}. After that day, the machine drops out of the cluster',
     fix: 'choose "Disable key expiry" for {device} in Tailscale\'s admin console',
   },
   'key-expired': {
     severity: 'error',
-    text: 'its Tailscale key has expired, so no member can reach it',
+    text: 'its Tailscale key has expired, so no machine can reach it',
     fix: 'run "tailscale up" at its console; disabling key expiry now will not help',
   },
   relay: {
@@ -34,18 +34,18 @@ export const tailnet = {
   },
   'tailscale-ssh': {
     severity: 'warning',
-    text: "Tailscale SSH is on. Over the tailnet, its rules then decide who logs in here, also from a job, and the users' SSH keys and workspaces do not work",
+    text: "Tailscale SSH is on, so its rules decide who can log in over the tailnet, also from a job. The users' SSH keys and workspaces do not work",
     fix: 'run "tailscale set --ssh=false", or give the users access in the "ssh" rules of the tailnet',
   },
   'cloned-state': {
     severity: 'error',
-    text: 'the tailscaled state was copied from another machine: both machines share one tailnet node and are competing for its address',
+    text: 'the tailscaled state was copied from another machine: both machines share one tailnet device and are competing for its address',
     fix: 'on the machine with the copied disk, run "systemctl stop tailscaled; rm /var/lib/tailscale/tailscaled.state; systemctl start tailscaled tailscale-auth". Do not run "tailscale logout", which would also sign out the original machine',
   },
   ephemeral: {
     severity: 'warning',
-    text: "this machine's tailnet node has changed since it signed in: the old node was removed from the tailnet or used an ephemeral key",
-    fix: 'sign in with a non-ephemeral key (for example, by configuring an OAuth client in /etc/clusteros/tailscale.env), then remove the old node in the admin console',
+    text: "this machine's tailnet device has changed since it signed in: the old device was removed from the tailnet or used an ephemeral key",
+    fix: 'sign in with a non-ephemeral key (for example, by configuring an OAuth client in /etc/clusteros/tailscale.env), then remove the old device in the admin console',
   },
   'tailscaled-health': {
     severity: 'warning',
@@ -156,7 +156,7 @@ export const tailnet = {
   },
   'secret-ephemeral': {
     severity: 'refusal',
-    text: 'has ephemeral=true, so Tailscale would delete the node whenever it is offline',
+    text: 'has ephemeral=true, so Tailscale would delete the device whenever it is offline',
     fix: 'use ephemeral=false',
   },
   'auth-key-tags': {

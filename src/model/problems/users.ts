@@ -7,7 +7,7 @@ export const users = {
   'group-clash': {
     severity: 'error',
     text: 'group {name} already exists with GID {own} instead of {wanted}',
-    fix: 'delete the group on this member',
+    fix: 'delete the group on this machine',
   },
   'user-clash': {
     severity: 'error',
@@ -21,7 +21,7 @@ export const users = {
   },
   'id-reused': {
     severity: 'warning',
-    text: '{other} has the {kind} {id}, and so the files, of the removed {former}',
+    text: '{other} has the {kind} {id} of the removed {former}, and now owns those files',
     fix: 'run "{command} FREE_ID {other}"',
   },
   'ids-overlap': { severity: 'warning', text: '{cause}' },
@@ -100,12 +100,12 @@ export const users = {
   },
   'account-missing': {
     severity: 'refusal',
-    text: 'your account does not exist on this member',
+    text: 'your account does not exist on this machine',
     fix: 'run "clusterctl service show users"',
   },
   'group-closed': {
     severity: 'refusal',
-    text: 'the group {group} belongs to the system, and its members can take over a machine',
+    text: 'the group {group} belongs to the system, and its users can take over a machine',
     fix: 'use the group sudo for administrators',
   },
   'name-reserved': {
@@ -125,7 +125,7 @@ export const users = {
   },
   'uid-taken': {
     severity: 'refusal',
-    text: 'UID {uid} belongs to the account {account} on this member',
+    text: 'UID {uid} belongs to the account {account} on this machine',
     fix: 'choose another UID',
   },
   'id-in-range': {

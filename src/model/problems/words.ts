@@ -53,7 +53,7 @@ export function consequencesOf(cause: Finding, all: readonly Finding[]): readonl
   const isAboutCluster = ({ reporter, member }: Finding) => reporter !== member || reporter === '';
   // The text of a lost quorum says this already.
   const isRepeated = (each: Finding) =>
-    cause.code === 'quorum-lost' && ['leader', 'members'].includes(checkOf(each));
+    cause.code === 'quorum-lost' && ['leader', 'machines'].includes(checkOf(each));
   return all.filter(each => each.cause === cause && isAboutCluster(each) && !isRepeated(each));
 }
 

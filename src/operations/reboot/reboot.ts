@@ -37,7 +37,7 @@ const observing =
   (run: (situation: Situation) => string | undefined) => (context: OperationContext, operation: Reboot) => {
     const view = context.view();
     const node = view.nodes.find(({ id }) => id === operation.node);
-    return node ? run({ view, services: context.services, operation, node }) : 'the member is being removed';
+    return node ? run({ view, services: context.services, operation, node }) : 'the machine is being removed';
   };
 
 export const reboot: Sequence<'reboot'> = {
@@ -84,7 +84,7 @@ function waitUntilDrained(situation: Situation): string | undefined {
   failIfAway(node, rebootTimeoutMs);
   failIfNeeded(situation);
   const isDrained = owner in reasonsOf(node) && node.drain?.phase === 'drained';
-  if (!isDrained) return 'waiting for the work on the member to end';
+  if (!isDrained) return 'waiting for the work on the machine to end';
   // The drain may have taken days, so ask again.
   return obstacleTo(view, services, operation, node);
 }

@@ -55,7 +55,7 @@ function progressText(rollout: Rollout): string {
   const { upgrade, members, active } = rollout;
   const done = members.filter(({ step }) => step === 'done');
   const open = members.filter(({ step }) => step !== 'done');
-  const parts = [`${done.length} of ${members.length} members done`];
+  const parts = [`${done.length} of ${members.length} machines done`];
   const shown = active ?? open.find(({ step }) => step !== 'queued') ?? open[0];
   if (upgrade.state === 'running' && shown) {
     const where = `${shown.node.name} is at the step ${shown.step}`;
@@ -64,7 +64,7 @@ function progressText(rollout: Rollout): string {
   }
   if (upgrade.state === 'done' && open.length > 0) {
     const names = open.map(({ node }) => node.name).sort();
-    parts.push(`${names.join(', ')} will catch up when the members that are offline return`);
+    parts.push(`${names.join(', ')} will catch up when the machines that are offline return`);
   }
   const remarks = done.filter(({ detail }) => detail).map(({ node, detail }) => `${node.name}: ${detail}`);
   return [...parts, ...remarks.slice(0, remarksMax)].join('; ');
@@ -90,7 +90,7 @@ function problemIn(rollout: Rollout): Problem | undefined {
   if (upgrade.state !== 'failed')
     return newProblem(upgrade.state === 'paused' ? 'upgrade-paused' : 'upgrade-running', { summary });
   const code = upgrade.changes.some(changesK3sMinor) ? 'k3s-upgrade-failed' : 'upgrade-failed';
-  return newProblem(code, { summary, member: failed?.node.name ?? 'MEMBER' });
+  return newProblem(code, { summary, member: failed?.node.name ?? 'MACHINE' });
 }
 
 /** The upgrade as a problem of the cluster; undefined once it has ended. */

@@ -50,7 +50,7 @@ export const settingsValidator: SettingsValidator = {
       settings: data,
       changes: isSame ? [] : [change],
       disruptions:
-        isSame || schedule === 'off' ? [] : ['reboot members without asking, when an update needs it'],
+        isSame || schedule === 'off' ? [] : ['reboot machines without asking, when an update needs it'],
     };
   },
 };

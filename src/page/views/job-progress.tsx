@@ -86,7 +86,7 @@ export function Progress({ job, reply, problem }: Props) {
           </h3>
           {output.problem ? (
             <p class="quiet">
-              Cannot show it: {output.problem}. On a member, its owner can run{' '}
+              Cannot show it: {output.problem}. On a machine, its owner can run{' '}
               <Command text={`clusterctl job show ${id}`} />
             </p>
           ) : (

@@ -150,7 +150,7 @@ export function Machines({ overview: { members } }: { readonly overview: Overvie
 const linkText = (link: Pair['toPeer']) =>
   `${link?.state || 'unknown'}${link?.rttMs ? `, ${link.rttMs.toFixed(1)} ms` : ''}`;
 const linkColumns: readonly Column<Pair>[] = [
-  { title: 'Member', cell: ({ peer }) => peer },
+  { title: 'Machine', cell: ({ peer }) => peer },
   { title: 'To this machine', cell: ({ toMember }) => linkText(toMember) },
   { title: 'From this machine', cell: ({ toPeer }) => linkText(toPeer) },
 ];

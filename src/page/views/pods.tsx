@@ -22,7 +22,7 @@ const podColumns: readonly Column<Pod>[] = [
 const serviceColumns: readonly Column<Service>[] = [
   { title: 'Service', cell: idOf },
   { title: 'Owner', cell: ({ owner }) => owner },
-  { title: 'Open to', cell: ({ isOnTailnet }) => (isOnTailnet ? 'tailnet' : 'members') },
+  { title: 'Open to', cell: ({ isOnTailnet }) => (isOnTailnet ? 'tailnet' : 'cluster') },
   {
     title: 'Addresses',
     cell: ({ addresses, isOnTailnet }) =>

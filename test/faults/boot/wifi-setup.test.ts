@@ -108,17 +108,17 @@ describe('wifi-setup', { concurrency: 3 }, () => {
 });
 
 function trialTests(): void {
-  onBench('new settings are kept if the other member is reachable', async bench => {
+  onBench('new settings are kept if the other machine is reachable', async bench => {
     const { exitCode, said } = await bench.set('other');
     assert.equal(exitCode, 0, said);
-    assert.match(said, /another member is reachable \(currently borea\)[\s\S]*kept/);
+    assert.match(said, /another machine is reachable \(currently borea\)[\s\S]*kept/);
     assert.equal(bench.read('wifi.env'), settingsFor('other'));
     assert.equal(bench.network, 'other');
     assert.equal(existsSync(bench.path('wifi.env.trial')), false);
     assert.match((await bench.run(['apply'])).said, /^nothing to do/);
   });
 
-  onBench('if no member is reachable, new settings are rolled back, and the exit code is 7', async bench => {
+  onBench('if no machine is reachable, new settings are rolled back, and the exit code is 7', async bench => {
     const run = bench.set('nowhere', '--timeout', '2s');
     await bench.untilOn('nowhere');
     bench.member.close();

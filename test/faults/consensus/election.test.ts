@@ -129,7 +129,10 @@ test('a demoted leader transfers leadership, and a standby becomes a voter in it
     what: `a standby to become a voter instead of ${leader.name}`,
   });
   const demoted = (await voting(host)).find(({ name }) => name === leader.name);
-  assert.deepEqual([demoted?.override, demoted?.why], ['never', 'an operator set this node to never vote']);
+  assert.deepEqual(
+    [demoted?.override, demoted?.why],
+    ['never', 'an operator set this machine to never vote'],
+  );
 });
 
 test('a cluster with one voter gets as many voters as it can if the operator asks for five', async () => {

@@ -145,7 +145,7 @@ test('an agent does not start if the files of its log have lost their content, a
   assert.equal(exitCode, 1, stderr);
   assert.match(
     stderr,
-    /^error: cannot open the log in .* this node must not vote with an incomplete log\. Stop the agent, move the data folder/,
+    /^error: cannot open the log in .* this machine must not vote with an incomplete log\. Stop the agent, move the data folder/,
   );
 });
 

@@ -68,11 +68,11 @@ test('a stopped agent is suspected, and refutes the suspicion when it continues'
   await victim.untilEvent('member.refuted', { since });
   await untilProbeRounds(cluster.hosts, 5);
   for (const { name } of cluster.hosts)
-    assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed member`);
+    assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed machine`);
   assert.deepEqual(
     victim.events.slice(since).filter(({ event }) => event === 'member.suspected'),
     [],
-    'the stopped agent suspects other members',
+    'the stopped agent suspects other machines',
   );
 });
 
@@ -100,7 +100,7 @@ test('if the link between two members is cut, both report it, and no member is m
   // An unconfirmed suspicion expires after at most 12 s.
   await untilProbeRounds(cluster.hosts, 13);
   for (const { name } of cluster.hosts)
-    assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed member`);
+    assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed machine`);
   await cluster.lab.heal();
   await waitFor(async () => (await seen())?.toMember.state === 'up', {
     timeoutMs: 20_000,
@@ -165,7 +165,7 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
     assert.deepEqual(
       cluster.eventsOf(name, 'member.failed').filter(({ member }) => member === 'node-b'),
       [],
-      `${name} reports a failed member`,
+      `${name} reports a failed machine`,
     );
   }
   clone.kill('SIGKILL');

@@ -81,7 +81,7 @@ test('`node-agent recover` fails while the agent is running, and a dry run chang
   }
   const dry = await recover(first, '--dry-run');
   assert.equal(dry.exitCode, 0, dry.stderr);
-  assert.match(dry.stdout, /Nodes: this node, node-b, node-c\./);
+  assert.match(dry.stdout, /Machines: this machine, node-b, node-c\./);
   assert.match(dry.stdout, /Nothing was changed\.\n$/);
   const unasked = await recover(first);
   assert.deepEqual(

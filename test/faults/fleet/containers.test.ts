@@ -44,7 +44,7 @@ step('the one line brings Apptainer to both releases', async () => {
   await succeeds(b, (await succeeds(a, `${initLine} --no-tailscale`)).stdout);
   await shareFolders(a);
   await asRoot(b, "ssh-keygen -q -t ed25519 -N '' -f key; clusterctl user add ada --ssh-key key.pub");
-  await asRoot(b, 'clusterctl project add vision --member ada');
+  await asRoot(b, 'clusterctl project add vision --user ada');
   await waitForHealthy(a);
   const { namespace } = server.port;
   plain = await new Registry(`${server.ip}:5000`, { namespace }).start();

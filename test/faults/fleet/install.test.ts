@@ -113,12 +113,15 @@ test('running a line again changes nothing', async () => {
     `${await exec(host, 'pidof node-agent; cat /etc/clusteros/{node.yaml,cluster.key} /var/log/dpkg.log | md5sum')}`;
   const before = await Promise.all([a, b].map(stateOf));
   const values = { RELEASE_URL: `${site.url}/release` };
-  assert.match(await guide.follow('Without Tailscale', shellOn(a, '/root'), { values }), /already a member/);
   assert.match(
-    await guide.follow('Machines that run Debian or Ubuntu', shellOn(a, '/root'), { values }),
-    /already a member/,
+    await guide.follow('Without Tailscale', shellOn(a, '/root'), { values }),
+    /already in the cluster/,
   );
-  assert.match((await succeeds(b, spentLine)).text, /already a member/);
+  assert.match(
+    await guide.follow('Install from a published release', shellOn(a, '/root'), { values }),
+    /already in the cluster/,
+  );
+  assert.match((await succeeds(b, spentLine)).text, /already in the cluster/);
   assert.deepEqual(await Promise.all([a, b].map(stateOf)), before);
 });
 
@@ -149,7 +152,7 @@ test('all failed checks are reported at once, and leave the machine as it was', 
     /ada has UID 900 here, but 20000 in the cluster/,
     /SLURM is already set up/,
     /10.42.7.0\/24 overlaps 10.42.0.0\/16/,
-    /SLURM 22.05, which cannot join a cluster with SLURM 24.11\nfix: use the line from a release/,
+    /SLURM 22.05, which cannot join a cluster with SLURM 24.11\nfix: use the setup command from a release/,
   );
 });
 

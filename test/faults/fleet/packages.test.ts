@@ -52,7 +52,7 @@ test('a package reaches three members, and one with a tag only its member', asyn
   a.writeFile('/root/lab.asc', site.signer.keyring);
   await exec(a, 'clusterctl member tag node-b gpu=yes');
   await lab.powerOff(d.name);
-  await untilStatus(a, /^members +dead/m);
+  await untilStatus(a, /^machines +dead/m);
   const before = async (line: string) =>
     line.includes('remove') && assert.deepEqual(await versionsOf([a, b], 'libtop'), ['', '1']);
   t.diagnostic(
@@ -178,12 +178,12 @@ test('run groups equal outputs, limits time and output, survives the agent, and 
     /^--- node-b \(1\): stopped after 3s, output cut\n1\n/,
   );
   await expect(
-    `clusterctl run --member node-c -- printf '%s\\033|' "it's" '$HOME'`,
+    `clusterctl run --machine node-c -- printf '%s\\033|' "it's" '$HOME'`,
     0,
     /^it's\?\|\$HOME\?\|$/m,
   );
   await expect(
-    "clusterctl run --member node-e -- 'echo once >>count; systemctl restart node-agent; cat count'",
+    "clusterctl run --machine node-e -- 'echo once >>count; systemctl restart node-agent; cat count'",
     0,
     /\(1\)\nonce\n(?!once)/,
   );

@@ -144,7 +144,8 @@ step('after a new build with another install.sh, an invitation still works', asy
   appendFileSync(join(clone, 'deploy/release/install.sh'), '# changed\n');
   await buildAndServe();
   assert.notEqual(line, former);
-  await succeeds(c, (await succeeds(a, 'clusterctl invite')).stdout);
+  const invitation = await guide.follow('Add the other machines', shellOn(a, '/root'));
+  await succeeds(c, /^f=.*/m.exec(invitation)?.[0] ?? assert.fail(invitation));
   await assertJobOnAll(a);
 });
 

@@ -61,7 +61,7 @@ test('an upgrade goes on beside a dead source, ends without a laptop, and the la
   const first = await upgrade();
   assert.equal(first.exitCode, 0, first.text);
   assert.match(first.text, /note: node-b: some updates may be missing/);
-  assert.match(first.text, /Upgrade done: 2 of 3 members done; node-d will catch up/);
+  assert.match(first.text, /Upgrade done: 2 of 3 machines done; node-d will catch up/);
   site.publish('debian', [{ name: 'editor', version: '2' }]);
   assert.equal((await upgrade()).exitCode, 0);
   await lab.powerOn(laptop.name);
@@ -85,7 +85,7 @@ test('a package whose source has died, and a member whose apt is broken, hold ba
   site.publish('debian', [{ name: 'editor', version: '3' }]);
   const { text } = await upgrade();
   assert.match(text, /note: node-d is left out: .*bad\.list/);
-  assert.match(text, /Upgrade done: 3 of 3 members done; node-b: cannot download tool/);
+  assert.match(text, /Upgrade done: 3 of 3 machines done; node-b: cannot download tool/);
   assert.deepEqual(await versionsOf(lab.hosts, 'editor'), ['3', '3', '3', '2']);
   for (const host of [b, laptop]) await exec(host, 'rm /etc/apt/sources.list.d/{gone,bad}.list -f');
 });

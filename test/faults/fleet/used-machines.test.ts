@@ -110,7 +110,7 @@ step(
     await asRoot(c, 'iptables -A INPUT -i eth0 -p tcp --syn -m multiport ! --dports 22,7443 -j DROP');
     const { exitCode, text } = await type(c, await invite());
     assert.equal(exitCode, 6, text);
-    assert.match(text, /a firewall keeps the other members from connecting.*cannot run jobs/s);
+    assert.match(text, /a firewall keeps the other machines from connecting.*cannot run jobs/s);
     await asRoot(c, 'iptables -F INPUT');
     await untilOutput(
       a,
@@ -232,14 +232,14 @@ step('user remove asks, and cancels the waiting jobs', async () => {
 
 step("a machine's own tools do not give out the IDs of the cluster, and a clash is reported", async () => {
   const { a, b } = world;
-  await asRoot(a, 'clusterctl project add vision --member ada; clusterctl project remove vision');
+  await asRoot(a, 'clusterctl project add vision --user ada; clusterctl project remove vision');
   const ids = await asRoot(
     b,
     'useradd guest; groupadd guests; id -u guest; getent group guests | cut -d: -f3',
   );
   assert.match(ids, /^\d{4}\n\d{4}\n$/);
   await asRoot(b, 'usermod --uid $(stat -c %u /cluster/home/eve) guest');
-  await untilStatus(a, /node-b: guest has the UID \d+, and so the files, of the removed eve/);
+  await untilStatus(a, /node-b: guest has the UID \d+ of the removed eve/);
   await asRoot(b, 'userdel guest; groupdel guests');
   await waitForHealthy(a);
 });

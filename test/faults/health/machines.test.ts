@@ -80,7 +80,7 @@ test('a drain that a person has made in SLURM is shown, and "member resume" ends
   await exec(controller, `scontrol update nodename=${worker.name} state=drain reason='noisy fan'`);
   await untilStatus(
     controller,
-    new RegExp(`^members +drained +${worker.name} is drained: SLURM: noisy fan`, 'm'),
+    new RegExp(`^machines +drained +${worker.name} is drained: SLURM: noisy fan`, 'm'),
   );
   assert.match(await control(controller, 'member', 'resume', worker.name), /no longer drained/);
   await untilSettled(lab);
@@ -109,7 +109,7 @@ test('a check that fails everywhere is reported once, and jobs still run', async
     each.writeFile('/etc/clusteros/checks.d/typo', '#!/bin/sh\necho oops; exit 1\n', { mode: 0o755 });
   await untilStatus(
     controller,
-    /^members +ok[\s\S]*^health +failing +node-a, node-b and node-c: \S+typo failed: oops$/m,
+    /^machines +ok[\s\S]*^health +failing +node-a, node-b and node-c: \S+typo failed: oops$/m,
   );
   await runJobOn(worker);
   for (const each of members) if (each !== worker) await exec(each, 'rm /etc/clusteros/checks.d/typo');
@@ -119,7 +119,7 @@ test('a check that fails everywhere is reported once, and jobs still run', async
 test('an operator can overrule a failing check', async () => {
   await control(controller, 'member', 'resume', worker.name);
   await runJobOn(worker);
-  await untilStatus(controller, /^members +ok[\s\S]*^health +warning .*typo failed/m);
+  await untilStatus(controller, /^machines +ok[\s\S]*^health +warning .*typo failed/m);
   await exec(worker, 'rm /etc/clusteros/checks.d/typo');
   await untilSettled(lab);
 });
@@ -219,7 +219,7 @@ test('a machine whose user slurm has another UID gets no jobs, and the fix is na
 
 test('a member that does not vote and has shut down is reported', async () => {
   await exec(spare, 'systemctl stop node-agent');
-  await untilStatus(controller, /^members +left +node-d was shut down/m);
+  await untilStatus(controller, /^machines +left +node-d was shut down/m);
   await exec(spare, 'systemctl start node-agent');
   await untilHealthy(spare);
 });

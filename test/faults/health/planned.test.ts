@@ -50,7 +50,7 @@ planned('a reboot of the machine with all roles', async () => {
   // It stays off for longer than any problem takes to become an alarm, and that alarm to become a message.
   await asRoot(c, 'sleep 200');
   const { text } = await attempt(c, 'clusterctl status');
-  assert.match(text, /^members +rebooting +node-a is rebooting; nothing to do$/m);
+  assert.match(text, /^machines +rebooting +node-a is rebooting; nothing to do$/m);
   assert.doesNotMatch(text, /member remove|start the missing|DEGRADED/i);
   await boot(lab, a);
 });
@@ -64,7 +64,7 @@ planned('a drain of the file server', async () => {
   assert.equal(server, b);
   await control('member drain node-b --reason fans');
   await control('member resume node-b');
-}, ['members: node-b is drained: fans']);
+}, ['machines: node-b is drained: fans']);
 planned('a move to another disk', async () => {
   await control(`home use-disk node-b ${await newDisk(b, '12G')} --yes`);
 });

@@ -178,7 +178,7 @@ test('a clock that is 400 days ahead for a minute deletes nothing, and does not 
 test('after the loss of all disks, a new cluster restores the users, the settings, the files and the history', async t => {
   const { a } = people;
   await exec(a, 'clusterctl member share set --login-memory 3G --yes');
-  await exec(a, 'clusterctl project add study --member ada bob');
+  await exec(a, 'clusterctl project add study --user ada bob');
   await ada('echo late | tee late >../../projects/study/late; srun --mem=10 -J history true');
   await untilOutput(a, 'sacct -a -X -n -o jobname,state', /history +COMPLETED/);
   await exec(people.c, 'systemctl stop node-agent');

@@ -75,7 +75,7 @@ step('system folders, links, folders that a user could replace and unmounted dis
   assert.match(await add('node-a:/mnt/raid/inbox/x'), /a user could replace/);
   assert.match(await add('node-a:/mnt/raid/id'), /is not a folder/);
   assert.match(await add('node-a:/mnt/empty'), /is an empty folder on the system disk/);
-  assert.match(await add('node-x:/mnt/raid'), /node-x is not a member/);
+  assert.match(await add('node-x:/mnt/raid'), /node-x is not in the cluster/);
   original = await fingerprint(a, '/mnt/raid');
   await asRoot(a, 'umount /mnt/raid; touch /mnt/raid/below');
   assert.match(await add('node-a:/mnt/raid'), /nothing is mounted at \/mnt\/raid/);
@@ -104,7 +104,7 @@ step(
     await untilOutput(c, 'ls ~ada', /started/);
     await atHome(b, "mkdir -p .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519");
     await asRoot(b, 'clusterctl user key ada ~ada/.ssh/id_ed25519.pub');
-    const start = 'clusterctl workspace start --node node-b --mem 200M --time 1:00:00 2>/dev/null';
+    const start = 'clusterctl workspace start --machine node-b --mem 200M --time 1:00:00 2>/dev/null';
     const [, workspace] = /^Host (\S+)/.exec(await atHome(b, `${start} | tee .ssh/config`)) ?? [];
     await guide.follow('clusterctl home data add images atlas:/mnt/raid', shellOn(b, '/root'), { values });
     await container.finish();
@@ -141,7 +141,7 @@ step("a user gets no more than the files' modes give her", async () => {
   // The server must not remember her old groups.
   await asRoot(
     a,
-    'clusterctl project add vision --member ada; install -m 640 -g vision /dev/null /mnt/raid/inbox/group',
+    'clusterctl project add vision --user ada; install -m 640 -g vision /dev/null /mnt/raid/inbox/group',
   );
   await untilOutput(b, `runuser -u ada -- cat ${images}/inbox/group && echo read`, /^read/);
   assert.match((await attempt(b, `runuser -u bob -- cat ${images}/inbox/group`)).text, /Permission denied/);
@@ -237,7 +237,7 @@ step(
       ),
       '0\n',
     );
-    await untilStatus(a, /programs that use \/cluster-data\/sets wait, because node-d is not a member/);
+    await untilStatus(a, /programs that use \/cluster-data\/sets wait, because node-d is not in the cluster/);
     await joinCluster(d, a);
     await job.finish();
     await asRoot(d, 'clusterctl home data remove sets --yes; clusterctl leave --yes');

@@ -101,7 +101,7 @@ step(
 );
 
 step('the homes move to the same server, and a job outlasts its power cut', async () => {
-  await asRoot(a, 'clusterctl project add vision --member ada');
+  await asRoot(a, 'clusterctl project add vision --user ada');
   await atHome(a, fillHome);
   const before = await homeListing(a);
   await asRoot(a, `clusterctl home set ${nas.ip}:/export/lab --yes --timeout 10m`);

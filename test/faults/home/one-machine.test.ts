@@ -21,7 +21,7 @@ step('local files move into the replicated folders, and count for the quotas', a
   a = lab.host('node-a');
   await asRoot(
     a,
-    `${initLine} --no-shared-homes; clusterctl user add ada; clusterctl user add bob; clusterctl project add vision --member ada bob`,
+    `${initLine} --no-shared-homes; clusterctl user add ada; clusterctl user add bob; clusterctl project add vision --user ada bob`,
   );
   await atHome(
     a,

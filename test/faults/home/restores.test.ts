@@ -12,7 +12,7 @@ const guide = new Guide('faults/home/restores.test.ts');
 
 step('users restore deleted files from the backup, and keep their newer work', async () => {
   const [a, b, c] = (await startCluster(fullLab)).hosts as [Host, Host, Host];
-  await asRoot(a, 'clusterctl project add vision --member ada');
+  await asRoot(a, 'clusterctl project add vision --user ada');
   await atHome(b, `${fillHome}; mkdir -p p/{a,b,c}; touch p/{a,b,c}/file`);
   await guide.follow('Back up the home folders', shellOn(a, '/root'));
   await waitForHealthy(c);

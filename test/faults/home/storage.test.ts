@@ -36,10 +36,10 @@ test('a folder that is not shared, or that users can change, is refused', async 
   lab = await startCluster({ ...bareLab, hosts: 4 });
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
   const set = async (storage: string) => (await attempt(a, `clusterctl home set ${storage} --yes`)).text;
-  assert.match(await set('/srv'), /on node-[bc], \/srv is not the folder that the other members have/);
+  assert.match(await set('/srv'), /on node-[bc], \/srv is not the folder that the other machines have/);
   assert.match(await set('/tmp'), /users can change \/tmp/);
   assert.match(await set('/missing'), /\/missing does not exist/);
-  assert.match(await set('replicated'), /no member can store .*node-a has no kernel of its own/);
+  assert.match(await set('replicated'), /no machine can store .*node-a has no kernel of its own/);
   await asRoot(a, 'clusterctl home set /lustre/lab --dry-run');
   assert.equal(await exec(a, 'find /srv /lustre/lab -mindepth 1'), '');
 });
@@ -113,7 +113,7 @@ test('a member whose file system is not mounted does not use the folder below it
   );
   await untilStatus(
     a,
-    /^home +failing +node-c: \/lustre\/lab is not the folder that the other members have/m,
+    /^home +failing +node-c: \/lustre\/lab is not the folder that the other machines have/m,
   );
   assert.notEqual((await attempt(c, 'systemctl start cluster.mount')).exitCode, 0);
   await exec(c, 'umount /lustre/lab');

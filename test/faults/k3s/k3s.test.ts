@@ -133,7 +133,7 @@ test('k3s tokens do not appear in arguments, logs, member records, or files that
     assert.deepEqual(
       await search(`grep --recursive --files-with-matches --file /run/canaries ${places}`),
       { exitCode: 1, stdout: '', stderr: '' },
-      `a token appears in a log or the member table on ${host.name}, or one of them is missing`,
+      `a token appears in a log or the membership table on ${host.name}, or one of them is missing`,
     );
     const open = await search(
       'find /etc/rancher /var/lib/rancher /var/lib/clusteros /run/clusteros -type f -perm /077 -exec grep --files-with-matches --file /run/canaries {} +',

@@ -62,7 +62,7 @@ step('after "k3s enable", kubectl works in every login, and keeps her other clus
   await asRoot(
     a,
     `clusterctl home set ${sharedPath} --yes; clusterctl user add ada --ssh-key key.pub; clusterctl user add bob
-clusterctl project add vision --member ada bob; clusterctl user add odd`,
+clusterctl project add vision --user ada bob; clusterctl user add odd`,
   );
   await bob.run('mkdir .kube; echo "contexts: [{ name: minikube }]" >.kube/config');
   await new Login(a, 'odd').run('mkdir .kube; mkfifo .kube/config');
@@ -319,7 +319,7 @@ ${kubectl} patch serviceaccount spare -p '{"metadata":{"finalizers":["example.or
 step('leaving a project ends her access to it, also with her tokens and through her pods', async () => {
   const spare = await spareKey(ada, 'vision');
   await ada.run(creating(podWith('reader', ['project-vision'])) + creating(claim('results'), '-n vision'));
-  await asRoot(a, 'clusterctl project set vision --remove-member ada');
+  await asRoot(a, 'clusterctl project set vision --remove-user ada');
   await ada.refused('kubectl -n vision get pods', /is forbidden/);
   await untilOutput(laptop, spare, /Unauthorized|must be logged in/);
   await ada.until('kubectl get pod/reader pvc/project-vision', /reader" not found.*vision" not found/s);
@@ -328,7 +328,7 @@ step('leaving a project ends her access to it, also with her tokens and through 
     'serviceaccount/spare\npersistentvolumeclaim/results\n',
   );
   await bob.run(creating(pod('next'), '-n vision'));
-  await asRoot(a, 'clusterctl project set vision --member ada');
+  await asRoot(a, 'clusterctl project set vision --user ada');
   await ada.until('kubectl get pvc project-vision', /Bound/);
 });
 

@@ -65,7 +65,7 @@ step('a user follows the example, and opens her service from the tailnet', async
     root.run(`clusterctl config show -o json | jq '.k3s |= (${filter})' >cluster.json
 clusterctl config apply -f cluster.json --yes || test $? = 6`);
   await root.run(
-    `${initLine}; clusterctl user add ada; clusterctl user add bob; clusterctl project add vision --member ada bob`,
+    `${initLine}; clusterctl user add ada; clusterctl user add bob; clusterctl project add vision --user ada bob`,
   );
   for (const host of members.slice(1)) await joinCluster(host, members[0]);
   // The lab has no images of CoreDNS and the metrics server. One server saves time on these kernels; people.test.ts has three.

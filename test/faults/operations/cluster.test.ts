@@ -66,7 +66,10 @@ test('an agent with a different cluster key does not join, and reports which mem
   const start = ['node-agent', 'start', '--bind', peerAddress(host), ...peers];
   const { exitCode, stdout, stderr } = await host.run(start);
   assert.equal(exitCode, 4, stderr);
-  assert.match(stderr, /^error: this node's cluster key was rejected by 100\.64\.0\..*copy the cluster key/);
+  assert.match(
+    stderr,
+    /^error: this machine's cluster key was rejected by 100\.64\.0\..*copy the cluster key/,
+  );
   assert.match(stdout, /"event":"peer.key-refused"/);
   for (const rows of await everyHost(membersOn))
     assert.deepEqual(names(rows), ['node-a', 'node-b', 'node-c']);

@@ -70,7 +70,7 @@ test('check the cluster', async () => {
   await follow('clusterctl wait --for healthy --timeout 5m');
   await follow('node-agent doctor');
   const output = await follow('Check the cluster');
-  assert.match(output, /3 members \(alive: 3\)/);
+  assert.match(output, /3 machines \(alive: 3\)/);
   assert.match(output, /srun --nodes 2 hostname\nnode-.\nnode-.\n/);
 });
 

@@ -88,7 +88,7 @@ test('Prometheus scrapes all members, and promtool accepts the metrics and the r
     `--storage.tsdb.path=${folder}/data`,
     '--web.listen-address=127.0.0.1:9090',
   ]);
-  await until('the metrics of all nodes', async () => {
+  await until('the metrics of all machines', async () => {
     const up = await byNode('clusteros_node_up').catch(() => ({}));
     return JSON.stringify(up) === JSON.stringify({ 'node-a': '1', 'node-b': '1', 'node-c': '1' });
   });

@@ -74,13 +74,13 @@ test('a stick gets the settings and the cluster key, and the key can be replaced
   assert.equal(must('debugfs', ['-R', 'cat /etc/clusteros/cluster.key', `${stick.path}p4`]), canary);
 });
 
-for (const task of ['New machines, from a USB stick', 'Install a machine to its disk'] as const)
-  test(`the commands under "${task}" install the system`, async t => {
-    const disk = new LoopDisk();
-    t.after(() => disk.remove());
-    await guide.follow(task, shellWith(disk, root), { values: { '/dev/nvme0n1': disk.path } });
-    const key = disk.look(folder => readFileSync(`${folder}/etc/clusteros/cluster.key`, 'utf8'));
-    assert.equal(key, canary);
-  });
+test('the documented commands install the system', async t => {
+  const disk = new LoopDisk();
+  t.after(() => disk.remove());
+  const values = { '/dev/nvme0n1': disk.path };
+  await guide.follow('Install a machine to its disk', shellWith(disk, root), { values });
+  const key = disk.look(folder => readFileSync(`${folder}/etc/clusteros/cluster.key`, 'utf8'));
+  assert.equal(key, canary);
+});
 
 test('no documented command was left out', () => guide.assertFinished());

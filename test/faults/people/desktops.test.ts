@@ -149,7 +149,7 @@ for (const [name, role] of [
     assert.equal(await asRoot(host, `systemctl show -P TimeoutStopUSec ${name}_slurmstepd.scope`), '10s\n');
     assert.equal(/ro:Primary/.test((await attempt(host, 'cat /proc/drbd')).text), host === a);
     for (const other of lab.hosts.filter(each => each !== host)) await lab.powerOff(other.name);
-    await untilStatus(host, /member.*dead/);
+    await untilStatus(host, /machines.*dead/);
     assert.equal(await asRoot(host, ssh('owner', 'bash -lc "sudo id -u; pwd"')), '0\n/home/owner\n');
     t.diagnostic(`off after ${await shutDown(host)} s, with a job that has unsaved data`);
     t.diagnostic(`logged in ${await bootAndLogIn(host)} s after the power came on`);

@@ -24,7 +24,7 @@ step('two users have a project', async () => {
   await giveUv(people);
   await exec(
     people.a,
-    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --member ada bob; clusterctl user access allow 100.64.0.0/24',
+    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --user ada bob; clusterctl user access allow 100.64.0.0/24',
   );
   await ada(`printf '#!/bin/sh\\necho "$@"\\n' >simulate; chmod +x simulate
 mkdir -p datasets/birds; echo robin >datasets/birds/1
@@ -51,7 +51,7 @@ const expected: Readonly<Record<string, RegExp>> = {
   'Run a script many times': /^--seed 100$/m,
   'Run an MPI program': /node-.\nnode-./,
   'Start a notebook': /^http:\/\/100\.64\.0\.\d:/m,
-  'Use Python': /Hello from project/,
+  'Use Python': /Hello from study/,
   'Work with many small files': /\['1'\]/,
 };
 

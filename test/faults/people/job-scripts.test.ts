@@ -31,7 +31,7 @@ step('a lab has uv, two users and a project', async () => {
     must('cp', ['-aT', wheelsOf(labTree(), names), people.outside.outside('/opt/wheels')]);
   await exec(
     people.a,
-    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --member ada bob',
+    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl project add vision --user ada bob',
   );
 });
 
@@ -88,11 +88,11 @@ cat found`;
   assert.match(await ada(script), /^\/cluster\/home\/ada\/models\/\S+config\.json\n$/);
 });
 
-step('a job and a login get no variable that the table in first-jobs.md lacks', async () => {
+step('a job and a login get no variable that the table in guarantees.md lacks', async () => {
   const documented = must('grep', [
     '-ow',
     '[A-Z][A-Z_a-z]*_[A-Z_a-z]*\\|TMPDIR',
-    `${import.meta.dirname}/../../../docs/first-jobs.md`,
+    `${import.meta.dirname}/../../../docs/guarantees.md`,
   ]).split('\n');
   const names = await ada(`sbatch -Q -W --gpus=1 -o names --wrap 'srun env'; cut -d= -f1 names`);
   const ordinary =
@@ -191,7 +191,7 @@ step(
     await exec(people.a, 'clusterctl user add eve --ssh-key /root/key.pub');
     assert.match(
       await as('eve', 'clusterctl project repair vision || echo $?'),
-      /only the members of vision.*\n4\n$/s,
+      /only the users of vision.*\n4\n$/s,
     );
   },
 );

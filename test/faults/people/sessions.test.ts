@@ -35,7 +35,7 @@ step('two members have control groups and replicated folders', async () => {
   [a, b] = lab.hosts as [Host, Host];
   await asRoot(
     a,
-    "ssh-keygen -q -t ed25519 -N '' -f key; clusterctl user key ada key.pub; clusterctl project add vision --member ada",
+    "ssh-keygen -q -t ed25519 -N '' -f key; clusterctl user key ada key.pub; clusterctl project add vision --user ada",
   );
 });
 

@@ -122,7 +122,7 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
     /workspace +\d+ +running +node-c/,
   );
   await untilOutput(c, 'pgrep -a -u ada; ls /scratch/ada/.tmpdirs; squeue -h', /^$/);
-  await ada('clusterctl workspace start --node node-b');
+  await ada('clusterctl workspace start --machine node-b');
   assert.equal(await exec(outside, `ssh ${host} hostname`), 'node-b\n');
   await ada('clusterctl workspace stop');
 });

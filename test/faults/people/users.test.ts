@@ -61,7 +61,7 @@ test('a new member gets the existing users', async () => {
   await installAgents([d], [a]);
   await until(
     d,
-    { what: 'ada to log in to the new member' },
+    { what: 'ada to log in to the new machine' },
     async () => (await ssh(a, 'ada', d, 'true')).exitCode === 0,
   );
 });

@@ -99,7 +99,7 @@ test('a new machine with the old cluster key is rejected, and its agent reports 
   const agent = await startAgent(node('f'), { peers: peers(), clusterKey: formerKey });
   const { exitCode } = await agent.child.exited;
   assert.equal(exitCode, 4);
-  assert.match(agent.logTail(), /the cluster has a new key: copy the cluster key file from a member/);
+  assert.match(agent.logTail(), /the cluster has a new key: copy the cluster key file from another machine/);
 });
 
 test('a ticket admits one machine, which gets the cluster key', async () => {

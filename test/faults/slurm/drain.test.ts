@@ -48,7 +48,7 @@ test('draining the controller first moves its role to another member', async () 
   const drain = ['clusterctl', 'member', 'drain', former, '--timeout', '20s'];
   const { stdout, stderr } = await other.run(drain, { timeoutMs: 90_000 });
   assert.match(stdout, /is drained/, stderr);
-  assert.notEqual(await controllerSeenBy(other), former, 'the drained member is still the controller');
+  assert.notEqual(await controllerSeenBy(other), former, 'the drained machine is still the controller');
   await clusterctlText(other, ['member', 'resume', former]);
   await untilSlurmSays(other, former, /State=IDLE\+DYNAMIC_NORM /);
 });
@@ -57,7 +57,7 @@ test('a dead member gets no jobs until it returns', async () => {
   const worker = await aWorker('node-d');
   const other = cluster.lab.host('node-d');
   await cluster.lab.powerOff(worker.name);
-  await untilSlurmSays(other, worker.name, /DRAIN.* Reason=ClusterOS: the member is dead /);
+  await untilSlurmSays(other, worker.name, /DRAIN.* Reason=ClusterOS: the machine is dead /);
   const srun = await runAsUser(other, ['srun', '-N3', 'hostname'], { timeoutMs: 60_000 });
   assert.equal(srun.exitCode, 0, srun.stderr);
   assert.doesNotMatch(srun.stdout, new RegExp(worker.name));
@@ -79,7 +79,7 @@ test('removing a member removes its SLURM node, files and daemons, and requeues 
   const agent = cluster.agentOn(worker.name);
   await clusterctlText(other, ['member', 'remove', worker.name, '--force', '--yes'], 40_000);
   const { exitCode } = await agent.child.exited;
-  assert.equal(exitCode, 4, 'the agent did not exit with the code for a removed member');
+  assert.equal(exitCode, 4, 'the agent did not exit with the code for a removed machine');
   await waitFor(async () => /not found/.test(await nodeOrError(other, worker.name)), {
     timeoutMs: 60_000,
     what: 'SLURM to remove the node',

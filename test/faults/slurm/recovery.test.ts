@@ -106,7 +106,7 @@ test('a job that starts a second time before its node has registered is requeued
   await shell(`cp -p ${jobState} /run/job_state`);
   await untilJob(left, job, /JobState=RUNNING/, 60_000);
   await waitFor(async () => (await left.run(['pgrep', '-fx', 'sleep 100'])).exitCode === 0, {
-    what: 'the job to run on its node',
+    what: 'the job to run on its machine',
   });
   agent.kill('SIGSTOP');
   await shell('kill -STOP $(cat /run/slurmd.pid); kill -KILL $(cat /run/slurmctld/slurmctld.pid)');

@@ -90,7 +90,7 @@ testUnless(missing, buildTimeoutMs)('without settings, nobody can connect over t
   assert.equal(refused.exitCode, 3, refused.stderr);
   assert.match(
     refused.stderr,
-    /cannot reach any member of the cluster \(100\.64\.\d+\.\d+: .*run "clusterctl user access grant"/,
+    /cannot reach any machine of the cluster \(100\.64\.\d+\.\d+: .*run "clusterctl user access grant"/,
   );
   assert.equal(await pageStatus(), '000');
 });

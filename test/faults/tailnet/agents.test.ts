@@ -218,7 +218,7 @@ test('the node key of a member is rejected on another device, although that devi
     settings: { bind: `${await ipOf(newcomer)}:7443`, name: third.host.name, bootstrap: 'join' },
   });
   const event = await agents[0]?.untilEvent('peer.other-device', { member: third.host.name });
-  assert.match(event?.text ?? '', /the member uses the tailnet device \S+, but \S+ belongs to \S+ \(/);
+  assert.match(event?.text ?? '', /the machine uses the tailnet device \S+, but \S+ belongs to \S+ \(/);
   assert.ok(
     (await rowsAt(first)).every(({ name, state }) => (state === 'alive') === (name !== third.host.name)),
   );

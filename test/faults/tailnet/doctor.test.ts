@@ -104,7 +104,7 @@ test('a cluster key that is missing or readable by other users fails the key che
   await tailnet.join(a);
   await untilBroken(
     a,
-    /^1 key: cluster key .*cluster\.key is missing: .*clusterctl init.*copy the key from a member/,
+    /^1 key: cluster key .*cluster\.key is missing: .*clusterctl init.*copy the key from a machine of the cluster/,
   );
   a.host.writeFile(a.host.paths.clusterKey, clusterKey, { mode: 0o644 });
   await untilBroken(a, /^1 key: .*can be read by others.*chmod 0600/);
@@ -130,7 +130,7 @@ test('on a single node all checks succeed, and clusterctl reports the same', asy
   const findings = await untilWhole(a);
   assert.equal(
     findings.find(({ stage }) => stage === 'peers')?.text,
-    'this machine is the only member of its cluster',
+    'this machine is the only one in its cluster',
   );
   const { exitCode, stdout } = await a.host.run(['clusterctl', 'doctor', '-o', 'json'], {
     timeoutMs: 30_000,
@@ -159,11 +159,11 @@ test('while the only other member is down, the peers check fails', async () => {
   await tailnet.join(b);
   await start(b);
   await waitFor(
-    async () => (await diagnosed(a)).findings.some(({ text }) => text === '1 of 1 other members reachable'),
-    { timeoutMs: 60_000, what: 'the other member to be reachable' },
+    async () => (await diagnosed(a)).findings.some(({ text }) => text === '1 of 1 other machines reachable'),
+    { timeoutMs: 60_000, what: 'the other machine to be reachable' },
   );
   await agents.get(b)?.crash();
-  await untilBroken(a, /^1 peers: 0 of 1 other members reachable: check node-b/);
+  await untilBroken(a, /^1 peers: 0 of 1 other machines reachable: check node-b/);
   await start(b);
   await untilWhole(a);
 });

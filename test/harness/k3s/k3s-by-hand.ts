@@ -48,7 +48,7 @@ export function untilNodes(server: Host, count: number): Promise<true> {
       const { stdout } = await server.run(argv, { env: envOf(server), timeoutMs: 60_000 });
       return (stdout.match(/ Ready /g)?.length ?? 0) === count || undefined;
     },
-    { what: `${count} nodes to be ready`, timeoutMs: startTimeoutMs },
+    { what: `${count} machines to be ready`, timeoutMs: startTimeoutMs },
   );
 }
 

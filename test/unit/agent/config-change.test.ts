@@ -152,11 +152,11 @@ test('a file with one mistake changes nothing, and the error names its line', as
       'slurm:\n  failoverSeconds: 9\n  accounting: { enabled: true }\n  extra: [ClusterName=x]\n',
       /^lab.yaml:7: slurm.extra: .*managed by ClusterOS/,
     ],
-    ['\nhome: { storage: replicated }\n', /^lab.yaml:5: home: no member can store/],
-    ['backup:\n  repository: /mnt/backup\n', /^lab.yaml:5: backup.repository: the members do not share/],
+    ['\nhome: { storage: replicated }\n', /^lab.yaml:5: home: no machine can store/],
+    ['backup:\n  repository: /mnt/backup\n', /^lab.yaml:5: backup.repository: the machines do not share/],
     [
       `backup:\n  repository: sftp:nas:backup\n${onNas}`,
-      /^lab.yaml:5: backup.repository: no member has restic/,
+      /^lab.yaml:5: backup.repository: no machine has restic/,
     ],
     [
       'groups:\n  - { name: a, gid: 3000 }\n  - { name: b, gid: 3000 }\n',
@@ -187,7 +187,7 @@ test('a change that removes a user needs a confirmation', async () => {
   await cluster.add('ada');
   await assert.rejects(cluster.apply('packages: [htop]'), {
     reason: 'disruptive',
-    message: /would remove ada from all members/,
+    message: /would remove ada from all machines/,
   });
   assert.deepEqual(presentConfig(cluster.agent.state).packages, []);
   await cluster.apply('packages: [htop]', { force: true });
@@ -301,7 +301,7 @@ test('the backup of another cluster says whose files its users would get, and un
   const restore = (options: object) =>
     restoreState(cluster.admin, other.backup(), { dryRun: false, isNewCluster: false, ...options });
   const { changes, version } = await restore({ dryRun: true });
-  assert.ok(changes.includes('this will give bob the ID 20000, and so the files of eve'), changes.join());
+  assert.ok(changes.includes('this will give bob the ID 20000, which owns the files of eve'), changes.join());
   await cluster.add('gil');
   await assert.rejects(restore({ version }), { reason: 'settings-changed-meanwhile' });
   await restore({ isNewCluster: true, keepsAfter: version });

@@ -197,7 +197,7 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
   [
     'no other member reachable',
     { members: [member('atlas'), member('borea', 'dead'), member('ceres', 'suspect')] },
-    /^peers: 0 of 2 other members reachable: check borea, ceres: .*"tailscale ping borea".*allow tcp:7500/,
+    /^peers: 0 of 2 other machines reachable: check borea, ceres: .*"tailscale ping borea".*allow tcp:7500/,
   ],
   [
     'no leader',
@@ -383,7 +383,7 @@ for (const [what, change, expected] of hostChanges)
     assert.deepEqual(await kubernetesFinding(t, [{ role: 'server' }], change), expected));
 
 test('the doctor reports the state of all Kubernetes roles', async t => {
-  const starting = { state: 'starting', detail: 'waiting for its node' } as const;
+  const starting = { state: 'starting', detail: 'waiting for its machine' } as const;
   const failing = {
     state: 'failing',
     reason: 'no-default-route',
@@ -399,5 +399,5 @@ test('the doctor reports the state of all Kubernetes roles', async t => {
   ] as const)
     assert.deepEqual(await kubernetesFinding(t, reports), expected);
   const found = await kubernetesFinding(t, [starting], host => host.files.delete(archive));
-  assert.deepEqual(found, noImages('agent: waiting for its node'));
+  assert.deepEqual(found, noImages('agent: waiting for its machine'));
 });

@@ -36,7 +36,7 @@ test('a damaged key or epoch file causes an error and is not replaced', async t 
   await writeFile(join(folder, 'node.key'), 'not a key');
   await assert.rejects(
     loadIdentity(folder),
-    (error: Error) => error instanceof StartError && /node key .* is damaged: move/.test(error.message),
+    (error: Error) => error instanceof StartError && /identity key .* is damaged: move/.test(error.message),
   );
   for (const text of ['', '0', '-3', '1.5', 'x']) {
     await writeFile(join(folder, 'epoch'), text);

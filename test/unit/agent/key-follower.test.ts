@@ -53,7 +53,7 @@ test('a member with a leader accepts only the key that the cluster has committed
   const { keys, follower, change } = setUp({ isMember: true });
   const own = keys.id;
   await change({ leader: 'a' });
-  await assert.rejects(follower.offered(next), /this node already has the current key/);
+  await assert.rejects(follower.offered(next), /this machine already has the current key/);
   assert.equal(keys.id, own);
   await change({ wanted: nextId });
   await assert.rejects(follower.offered(keysFrom('false').current));

@@ -74,13 +74,13 @@ function openAtlas(t: TestContext) {
     },
     mismatchOf: (ip, wanted) => {
       if (!asked.has(ip)) return `the device of ${ip} was never looked up`;
-      return ['', 'n9'].includes(wanted) ? undefined : `the member uses ${wanted}, this is n9`;
+      return ['', 'n9'].includes(wanted) ? undefined : `the machine uses ${wanted}, this is n9`;
     },
   };
   return openLoopback(t, 'atlas', { gate, directory: directoryOf(recordOf('borea', 'n2')) });
 }
 
-const otherDevice = { reason: 'other-device', id: borea, detail: 'the member uses n2, this is n9' };
+const otherDevice = { reason: 'other-device', id: borea, detail: 'the machine uses n2, this is n9' };
 
 test('the key of a member is rejected on another device, even without a claimed device', async t => {
   const [a, b] = [await openAtlas(t), await openLoopback(t, 'borea')];
@@ -105,12 +105,12 @@ test('the device is also checked when the peer is dialled by name', async t => {
 
 test('requests are sent to a member, and accepted from it, only on its own device', async t => {
   const [a, b] = [await openAtlas(t), await openLoopback(t, 'borea')];
-  await assert.rejects(a.transport.client(b.address, borea), /the member uses n2, this is n9/);
+  await assert.rejects(a.transport.client(b.address, borea), /the machine uses n2, this is n9/);
   // The agent also rejects requests from a member on the wrong device.
   const client = await b.transport.client(a.address, atlas);
   t.after(() => client.close());
   const refusal = await new Promise(resolve => client.confirm({}, resolve));
-  assert.match(String(refusal), /PERMISSION_DENIED: the member uses n2, this is n9/);
+  assert.match(String(refusal), /PERMISSION_DENIED: the machine uses n2, this is n9/);
 });
 
 for (const [what, known, reason] of [

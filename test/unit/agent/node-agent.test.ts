@@ -136,7 +136,7 @@ test('init --found creates a cluster at the next start, even if bootstrap is joi
   assert.equal(await stopAgent(child), 0);
   assert.ok(existsSync(join(folder, 'data', 'epoch')));
   // The member now has a name.
-  const renamed = /^error: the setting "name" is gpu-1, but this member is already named atlas/;
+  const renamed = /^error: the setting "name" is gpu-1, but this machine is already named atlas/;
   await refused(2, renamed, [...flags, '--name=gpu-1']);
 });
 

@@ -176,7 +176,7 @@ test('a standby ignores a holder with an older role assignment', async t => {
   await dance(former.folder, 'job_state', 'of the earlier assignment');
   await former.copies.hold(7, former.folder);
   standby.copies.follow(former);
-  await reports(standby, /fencing token 7, but this node's copy has the newer token 8/);
+  await reports(standby, /fencing token 7, but this machine's copy has the newer token 8/);
   assert.deepEqual(await standby.copies.newestFrom([former], 5000), { copy, missed: [], silent: [] });
 });
 

@@ -91,7 +91,7 @@ test('records with invalid JSON are skipped and reported; modified records are r
   await db.close();
   const { loaded, reported } = await reopened(dataDir);
   assert.equal(loaded.length, 19);
-  assert.match(reported.join(), new RegExp(`cannot read the record for ${idOf(3)} in the member table`));
+  assert.match(reported.join(), new RegExp(`cannot read the record for ${idOf(3)} in the membership table`));
   const core = coreOf(1, loaded);
   assert.equal(core.record(idOf(4)), undefined);
   assert.equal(core.counters.rejected.get('bad-signature'), 1);

@@ -38,7 +38,7 @@ const usage: readonly (readonly [args: string, error: RegExp, hint: RegExp])[] =
   ['key create --out -', /does not print the key/, /--out/],
   ['members --endpoint 100.64.0.1:7443', /invalid endpoint/, /cluster over the tailnet/],
   ['members --endpoint unix:', /invalid endpoint "unix:"/, /unix:\/run\/clusteros\/agent\.sock/],
-  ['status --cluster lab', /unknown cluster "lab"/, /clusterctl cluster add lab MEMBER/],
+  ['status --cluster lab', /unknown cluster "lab"/, /clusterctl cluster add lab MACHINE/],
   ['member tag ceres =x', /invalid tag "=x"/, /KEY=VALUE/],
   ['member tag ceres word', /invalid tag "word"/, /KEY=VALUE/],
   // protobuf would drop this key silently.

@@ -23,7 +23,7 @@ test('a new key is 32 random bytes in base64 that only the owner can read', asyn
     assert.match(text, /^[A-Za-z0-9+/]{43}=\n$/);
     assert.equal((await stat(path)).mode & 0o777, 0o600);
     assert.deepEqual([code, stdout], [0, `${path}\n`]);
-    assert.match(stderr, /hint: .*ssh root@NODE/);
+    assert.match(stderr, /hint: .*ssh root@MACHINE/);
     assert.ok(!stderr.includes(text.slice(0, 8)));
   }
   assert.notEqual(await readFile(paths[0], 'utf8'), await readFile(paths[1], 'utf8'));
@@ -37,7 +37,7 @@ test('key create never overwrites a file, a link or a folder', async t => {
   for (const taken of [path, join(folder, 'link'), folder]) {
     const { code, stdout, stderr } = await clusterctl(`key create --out ${taken}`);
     assert.deepEqual([code, stdout], [1, '']);
-    assert.ok(stderr.startsWith(`error: ${taken} already exists and was not changed\nhint: to add nodes`));
+    assert.ok(stderr.startsWith(`error: ${taken} already exists and was not changed\nhint: to add machines`));
   }
   assert.equal(await readFile(path, 'utf8'), 'precious');
   assert.deepEqual((await readdir(folder)).sort(), ['cluster.key', 'link']);
@@ -118,7 +118,7 @@ test('clusterctl keeps a list of clusters, and uses the current one', async t =>
   assert.deepEqual(JSON.parse(await readFile(file, 'utf8')), list('lab'));
   const { code, stderr } = await clusterctl('status', { env });
   assert.equal(code, 3);
-  assert.match(stderr, /^error: cannot reach any member .*127\.0\.0\.1 is not a Tailscale address/);
+  assert.match(stderr, /^error: cannot reach any machine .*127\.0\.0\.1 is not a Tailscale address/);
   assert.equal((await clusterctl('cluster remove lab', { env })).code, 0);
   const { stdout } = await clusterctl('cluster list --no-headers', { env });
   assert.equal(stdout, 'old           -        atlas, borea\n');

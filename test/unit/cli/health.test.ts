@@ -50,7 +50,7 @@ const cases: readonly (readonly [
     'a drained member needs attention',
     members(member('atlas'), member('borea', { drain: 'new fans', drainPhase: 'drained' })),
     'DEGRADED',
-    'members       drained    borea is drained: new fans',
+    'machines      drained    borea is drained: new fans',
   ],
   [
     'another cluster with the same key needs attention',
@@ -59,7 +59,7 @@ const cases: readonly (readonly [
     'cluster       conflict   another cluster has the same key: ceres',
   ],
   [
-    'members without a role or without the programs of a service are healthy',
+    'machines without a role or without the programs of a service are healthy',
     members(
       runs('atlas', report('k3s', 'coordinator', 'released'), report('k3s', 'server')),
       runs('borea', report('k3s', 'server', 'released')),
@@ -121,10 +121,10 @@ const cases: readonly (readonly [
     'HEALTHY',
   ],
   [
-    'a member that has shut down needs attention',
+    'a machine that has shut down needs attention',
     members(member('atlas'), member('borea', { state: 'left' }), member('ceres')),
     'DEGRADED',
-    'members       left       borea was shut down',
+    'machines      left       borea was shut down',
     'voters        reduced    2 of 3 voters reachable, 2 needed (borea is missing)',
   ],
   [
@@ -135,10 +135,10 @@ const cases: readonly (readonly [
       ),
     ),
     'DEGRADED',
-    'members       draining   atlas and borea are draining: no disk',
+    'machines      draining   atlas and borea are draining: no disk',
   ],
   [
-    'a lost quorum explains the absent members',
+    'a lost quorum explains the absent machines',
     cluster => {
       members(
         member('atlas', { state: 'degraded' }),
@@ -148,7 +148,7 @@ const cases: readonly (readonly [
       cluster.getStatus.votersAnswering = 1;
     },
     'DEGRADED',
-    'members       degraded   atlas has high message loss',
+    'machines      degraded   atlas has high message loss',
     'voters        lost       borea and ceres cannot be reached, so the cluster has no leader (1 of 3 voters reachable, 2 needed)',
   ],
   [
@@ -197,7 +197,7 @@ test('a drained node does not count as ready', async () => {
   members(...states)(cluster);
   assert.match(
     (await clusterctlWith(cluster, 'status')).stdout,
-    /^slurm +ok +1 node ready, 1 draining, 1 drained$/m,
+    /^slurm +ok +1 machine ready, 1 draining, 1 drained$/m,
   );
 });
 

@@ -63,7 +63,7 @@ test('a watch with -o json prints each object on one line', async () => {
 test('events -w prints the recorded events, and then new events as they occur', async () => {
   const replies = healthy();
   await using agent = await fakeAgent(replies);
-  const watch = startClusterctl('events -w -o name --member ceres', agent.endpoint);
+  const watch = startClusterctl('events -w -o name --machine ceres', agent.endpoint);
   await watch.lines(1);
   replies.streamEvents.push(event(0, 'member.alive', 'borea', 'borea is alive'));
   replies.streamEvents.push(event(0, 'member.failed', 'ceres', 'ceres has failed'));

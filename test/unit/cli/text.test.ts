@@ -32,7 +32,7 @@ test('a SLURM host list is expanded', () => {
 
 // One pair for each peer (b, c, ...): the state of the link from the peer to ceres, and of the link from ceres to the peer.
 for (const [pairs, expected] of [
-  ['', 'No other member monitors ceres.'],
+  ['', 'No other machine monitors ceres.'],
   ['up/up up/up unknown/up', 'ceres and its peers can reach each other.'],
   ['up/unknown up/unknown', 'ceres is reachable from its peers, but did not respond to this request.'],
   ['unknown/up unwatched/silent', 'None of the peers that monitor ceres know whether it is reachable.'],

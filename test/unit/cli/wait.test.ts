@@ -27,7 +27,7 @@ for (const [condition, change, detail] of [
   [
     'healthy',
     { listMembers: ailing().listMembers },
-    'members: dione was shut down; ceres has not responded for 9s; voters: .*; slurm: borea: slurmd exited.*',
+    'machines: dione was shut down; ceres has not responded for 9s; voters: .*; slurm: borea: slurmd exited.*',
   ],
   ['healthy', { checkReports: { behind: ['borea'] } }, 'no report on the latest changes from borea'],
   ['healthy', { checkReports: { silent: ['ceres'] } }, 'no answer from ceres'],

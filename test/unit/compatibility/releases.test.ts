@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { decodeFrame } from '../../../src/agent/peers/codec.ts';
@@ -25,12 +25,13 @@ test('this version has been recorded', () => {
   assert.ok(readdirSync(fixtures).includes(version), 'run "node test/unit/compatibility/record.ts"');
 });
 
-/** The last version before the formats changed. Only its backups can still be read. */
+/** This version was never published. Only its backups can still be read. */
 const former = '0.2.0';
 
-test(`an agent that finds a data folder of ${former} changes nothing, and says what to do`, async t => {
+test('an agent that finds a data folder with another format changes nothing, and says what to do', async t => {
   const folder = await temporaryFolder(t);
-  must('tar', ['-xzf', join(fixtures, former, 'data.tar.gz'), '--no-same-owner', '-C', folder]);
+  must('tar', ['-xzf', join(fixtures, version, 'data.tar.gz'), '--no-same-owner', '-C', folder]);
+  writeFileSync(join(folder, 'data/format'), '2\n');
   const flags = await fixtureFlags(folder);
   const listing = () => must('find', [folder, '-printf', '%p %s %m %T@\\n']);
   const before = listing();
@@ -39,7 +40,7 @@ test(`an agent that finds a data folder of ${former} changes nothing, and says w
       encoding: 'utf8',
     });
     assert.equal(status, 2);
-    assert.match(stderr, /has format none.*Nothing was changed.*restore a backup/);
+    assert.match(stderr, /has format 2.*Nothing was changed.*restore a backup/);
   }
   assert.deepEqual(listing(), before);
 });

@@ -29,7 +29,7 @@ export function localApiSuite(
       await run(tailscaleLocalApi(fixture.socket), fixture);
     });
 
-  declare('the status contains the address, stable ID and tags of this node', async api => {
+  declare('the status contains the address, stable ID and tags of this machine', async api => {
     const { BackendState, Self: self } = await api.status({ peers: false });
     assert.equal(BackendState, 'Running');
     assert.ok(self);
@@ -54,7 +54,7 @@ export function localApiSuite(
     }
   });
 
-  declare('whois finds this node', async api => {
+  declare('whois finds this machine', async api => {
     const status = await api.status({ peers: false });
     const who = await api.whois(status.Self?.TailscaleIPs[0] ?? '');
     assert.equal(who?.stableId, status.Self?.ID);

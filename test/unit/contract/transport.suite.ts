@@ -52,7 +52,7 @@ export function transportSuite(name: string, makeFixture: () => TransportFixture
 }
 
 function connectionTests(name: string, makeFixture: () => TransportFixture): void {
-  test(`${name}: a dial connects two nodes, and each node gets the other node's ID`, async t => {
+  test(`${name}: a dial connects two machines, and each machine gets the other machine's ID`, async t => {
     const fixture = makeFixture();
     const [a, b] = await openConnected(t, fixture);
     assert.deepEqual(a.events[0], { kind: 'up', id: b.id, address: b.address, epoch: 1 });

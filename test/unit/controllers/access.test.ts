@@ -80,6 +80,6 @@ test('the reply says if an account does not exist on this member', async () => {
   assert.equal(await changesFor('root'), 'ada@example.com is now a viewer with the account root');
   assert.match(
     await changesFor('no-such-user'),
-    /account no-such-user, which does not exist on this member$/,
+    /account no-such-user, which does not exist on this machine$/,
   );
 });

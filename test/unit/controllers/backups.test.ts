@@ -227,7 +227,7 @@ test('a clock that differs from the others is never believed, and one wrong memb
 
 for (const [title, others] of [
   ['all clocks jump', 400 * dayMs],
-  ['a member that is alone jumps', undefined],
+  ['a machine that is alone jumps', undefined],
 ] as const)
   test(`if ${title} for a minute, nothing is believed meanwhile, also after a restart`, async () => {
     const clocks = new Clocks();

@@ -120,7 +120,7 @@ test('the plan says who has each UID in the cluster, on the members and in the f
       "UID 20000 is the cluster's user ada",
       "UID 1000 is no user of the cluster, but cem on atlas, and dov on borea. Each of them gets the owner's rights",
       "UID 20001 is the cluster's former ID for bob",
-      'UID 20002 is no user of the cluster. A new user can get this UID, and so these files',
+      'UID 20002 is no user of the cluster. A new user can get this UID, and would then own these files',
     ],
   );
 });

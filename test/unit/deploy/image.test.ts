@@ -209,7 +209,7 @@ for (const [path, text] of [
     write(path, text);
     assert.throws(
       () => refuseIdentities(tree, build),
-      /must differ between nodes: (etc|var|root|the password of ada)/,
+      /must differ between machines: (etc|var|root|the password of ada)/,
     );
   });
 

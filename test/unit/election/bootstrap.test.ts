@@ -37,7 +37,7 @@ test('a node leaves its cluster when all voters have left', () => {
   const recovered = { formerClusters: [own] };
   assert.deepEqual(decisionWith([member('v', other, recovered)]), { kind: 'leave', inFavourOf: other });
   const claimed = decisionWith([member('stranger', other, recovered)], ['v'], ['worker']);
-  assert.equal(claimed.kind, 'conflict', 'only a member can have recovered the cluster');
+  assert.equal(claimed.kind, 'conflict', 'only a machine can have recovered the cluster');
 });
 
 test('a cluster without services yields to a cluster that runs services, whatever their IDs are', () => {

@@ -94,10 +94,7 @@ test('a recovery keeps all log entries of the node, continues the term of the la
   const { state } = snapshotContent(save.compaction?.snapshot.text ?? '');
   assert.deepEqual(state, plan.state, 'the next start reads this state');
   assert.throws(() => planRecovery(nothingSaved, 'a', clusterId, 1), /does not belong to a cluster/);
-  assert.throws(
-    () => planRecovery(saved, 'z', clusterId, 1),
-    /not a cluster member according to its own log/,
-  );
+  assert.throws(() => planRecovery(saved, 'z', clusterId, 1), /not in the cluster according to its own log/);
 });
 
 test('a snapshot from before 0.3.0 or from a newer version is refused, and so is an incomplete one', () => {

@@ -54,7 +54,7 @@ test('a silent voter is replaced after a while, and only by a learner that is up
   assert.equal(chosen(present, nodes(replaceVoterAfterMs, false)), 'abc d');
   const late = nodes(replaceVoterAfterMs);
   assert.equal(chosen(present, late), 'abd ');
-  assert.equal(chosen(voting('abc'), late.slice(0, 3)), 'abc ', 'there is no other node');
+  assert.equal(chosen(voting('abc'), late.slice(0, 3)), 'abc ', 'there is no other machine');
 });
 
 test('a healthy node replaces a degraded voter, and a degraded learner is the last choice', () => {
@@ -69,7 +69,7 @@ test('wireless, relayed or unstable nodes are the last choice, and are eventuall
   const wireless = { weakLink: 'wireless' };
   const growing = [node('a'), node('b', wireless), node('c'), node('d')];
   assert.equal(chosen(voting('a'), growing), 'a cd', 'the wireless node does not vote');
-  assert.equal(chosen(voting('a'), growing.slice(0, 3)), 'a bc', 'it votes when there is no other node');
+  assert.equal(chosen(voting('a'), growing.slice(0, 3)), 'a bc', 'it votes when there is no other machine');
   const flapping = [node('a'), node('b', { forMs: 1000 }), node('c'), node('d')];
   assert.equal(chosen(voting('a'), flapping), 'a cd');
   const present = voting('abc', 'd');
@@ -81,7 +81,7 @@ test('wireless, relayed or unstable nodes are the last choice, and are eventuall
   assert.equal(chosen(present, apart), 'abc d', 'another site does not outweigh a bad connection');
   assert.match(
     explainVoter('b', present, young, 3, true),
-    /^wireless connection, so other nodes are preferred/,
+    /^wireless connection, so other machines are preferred/,
   );
 });
 
@@ -100,7 +100,7 @@ test('an operator can force a node to vote or prevent it from voting, and the le
   assert.equal(chosen(present, nodes({ c: { override: 'never' } })), 'abd ', 'it is not a learner either');
   assert.equal(chosen(present, nodes({ d: { override: 'never' } })), 'abc ');
   const three = nodes({ c: { override: 'never' } }).slice(0, 3);
-  assert.equal(chosen(voting('abc'), three), 'abc ', 'there is no other node');
+  assert.equal(chosen(voting('abc'), three), 'abc ', 'there is no other machine');
 });
 
 test('voters are spread over sites once all nodes involved have been healthy for long enough', () => {
@@ -187,9 +187,9 @@ test('each choice is explained', () => {
   const why = (id: string) => explainVoter(id, present, nodes, 3, true);
   assert.equal(why('a'), 'one of the 3 voters');
   assert.match(why('b'), /^silent for 41 s; will be replaced/);
-  assert.match(why('c'), /^an operator set this node to never vote; will be replaced/);
+  assert.match(why('c'), /^an operator set this machine to never vote; will be replaced/);
   assert.equal(why('d'), 'spare: up to date, can replace a voter');
-  assert.equal(why('e'), 'an operator set this node to always vote; catching up');
+  assert.equal(why('e'), 'an operator set this machine to always vote; catching up');
   assert.equal(why('f'), 'the cluster has enough voters (3) and learners (2)');
   assert.match(why('g'), /^most messages are late or lost/);
   assert.equal(why('z'), 'not admitted to the cluster');

@@ -24,7 +24,7 @@ test('neighbours are mutual, and a member has at most two neighbours per ring', 
     for (const id of sample) {
       const neighbours = neighboursOf(id, members);
       assert.ok(neighbours.size <= neighboursFor(count), `${neighbours.size} of ${count}`);
-      assert.ok(neighbours.size >= Math.min(count - 1, 4), 'several members monitor each member');
+      assert.ok(neighbours.size >= Math.min(count - 1, 4), 'several machines monitor each machine');
       assert.ok(neighbours.size < streamsMax);
       for (const other of neighbours) assert.ok(neighboursOf(other, members).has(id), 'mutual');
     }

@@ -73,7 +73,7 @@ test('stopping a member breaks a quorum if another one is off or drained for mai
   const cluster = new Cluster().store('a', 'b');
   assert.deepEqual(cluster.harms('a'), []);
   cluster.report('b', 'checks', failing('drain', 'disks'));
-  assert.deepEqual(cluster.harms('a'), [], 'a member that fails a check still votes');
+  assert.deepEqual(cluster.harms('a'), [], 'a machine that fails a check still votes');
   cluster.drain('b');
   assert.deepEqual(
     cluster.harms('a').map(({ isPermanent }) => isPermanent),

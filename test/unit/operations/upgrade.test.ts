@@ -86,7 +86,7 @@ test('an upgrade ends without a member that stays off, and without those that th
   assert.equal(cluster.state.upgrade?.state, 'done');
   assert.match(
     upgradeStatus(cluster.view, services)?.summary ?? '',
-    /^0 of 3 members done; a, b, c will catch up/,
+    /^0 of 3 machines done; a, b, c will catch up/,
   );
   cluster.change('a', { state: 'alive', awayMs: 0 });
   assert.deepEqual([cluster.state.upgrade?.state, cluster.steps], ['running', 'download download download']);

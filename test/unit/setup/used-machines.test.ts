@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loginObstacle } from '../../../src/controllers/users/sshd-rules.ts';
 import { type Account, clashOf, planRenumbering, uidsOf } from '../../../src/model/accounts.ts';
+import { newProblem } from '../../../src/model/problems/catalogue.ts';
 import { accountingPackages, localNames, systemFrom } from '../../../src/model/releases.ts';
+import { ServiceError } from '../../../src/model/service-error.ts';
+import { installFix } from '../../../src/setup/software.ts';
 
 test('a derivative gets the row of its base, and a later release the nearest one', () => {
   for (const [osRelease, name, row] of [
@@ -89,4 +92,11 @@ test('each setting of sshd that refuses a key is named', () => {
     ['authenticationmethods publickey,password', 'add publickey to AuthenticationMethods'],
   ] as const)
     assert.equal(loginObstacle(settings, 'ada', ['ada', 'lab']), fix, settings);
+});
+
+test('if the release lacks Apptainer, the fix is to build it again, and not only to install it', () => {
+  const names = ['clusteros-apptainer'];
+  const unknown = new ServiceError(newProblem('unknown-package', { name: 'clusteros-apptainer' }));
+  assert.match(installFix(unknown, names), /^run "make serve" again/);
+  assert.match(installFix(new Error('the disk is full'), names), /^run "apt-get install/);
 });

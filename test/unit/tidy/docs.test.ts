@@ -1,7 +1,7 @@
 // Checks that every command, option and link in the user documentation exists.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { documentedCommands, notRun, runBy, taskPages, testOf } from '../../harness/documented-commands.ts';
@@ -17,6 +17,17 @@ const pages = [
   'docs/concepts.md',
   'docs/failure-modes.md',
   'docs/security.md',
+  'docs/README.md',
+  'docs/first-jobs.md',
+  'docs/glossary.md',
+  'docs/publish.md',
+];
+const otherPages = [
+  'ARCHITECTURE.md',
+  'CONTRIBUTING.md',
+  'SECURITY.md',
+  'CHANGELOG.md',
+  'docs/performance.md',
 ];
 const read = (page: string) => readFileSync(join(root, page), 'utf8');
 const programs = readdirSync(join(root, 'bin')).filter(name => !name.includes('.'));
@@ -119,7 +130,7 @@ test('every "make" target in the documentation exists', () => {
 
 test('every link in the documentation leads to an existing file and heading', () => {
   const wrong: string[] = [];
-  for (const page of [...pages, 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md'])
+  for (const page of [...pages, ...otherPages])
     for (const [, link = ''] of read(page).matchAll(/\]\(([^)\s]+)\)/g)) {
       if (/^https?:/.test(link)) continue;
       const [file = '', heading] = link.split('#');
@@ -136,4 +147,37 @@ test('every link in the documentation leads to an existing file and heading', ()
       }
     }
   assert.deepEqual(wrong, []);
+});
+
+test('no paragraph, list item or table row has more than 300 characters', () => {
+  const long = pages.flatMap(page =>
+    read(page)
+      .replace(/```.*?```|^ {4}.*?$/gms, '')
+      .split(/\n\n|\n(?=[-|] |\d+\. )/)
+      .filter(text => text.trim().length > 300)
+      .map(text => `${page}: ${text.slice(0, 60)}`),
+  );
+  assert.deepEqual(long, []);
+});
+
+test('the pages and the messages say "machine", and not "member"', () => {
+  const prose = (page: string) => read(page).replace(/```.*?```|`[^`]*`|\]\([^)]*\)|^ {4}.*?$/gms, '');
+  const word = /.{0,30}(?<!clusterctl |etcd |[-_])\bmembers?\b(?![-_]).{0,30}/gi;
+  const found = [...pages, 'docs/reference.md', 'docs/problems.md'].flatMap(page =>
+    (prose(page).match(word) ?? []).map(text => `${page}: ${text}`),
+  );
+  assert.deepEqual(found, []);
+});
+
+test('every file that ARCHITECTURE.md and CONTRIBUTING.md name exists', () => {
+  const files = globSync('{src,test,deploy,docs,proto}/**', { cwd: root });
+  const named = ['ARCHITECTURE.md', 'CONTRIBUTING.md']
+    .flatMap(page => [...read(page).matchAll(/`([a-z\d][a-z\d./-]+\.(?:ts|md|json|proto))`/g)])
+    .map(([, path = '']) => path);
+  assert.ok(named.length > 40);
+  const exists = (path: string) => files.some(file => `/${file}`.endsWith(`/${path}`));
+  assert.deepEqual(
+    named.filter(path => !exists(path)),
+    [],
+  );
 });

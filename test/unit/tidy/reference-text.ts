@@ -122,7 +122,7 @@ Generated from the code by \`REWRITE=1 node --test test/unit/tidy/reference.test
 
 ## Commands
 
-\`clusterctl\` manages the cluster. Run it on any member. Changes need root. Add \`--help\` to a command to see its options, or \`-o json\` to get JSON for scripts.
+\`clusterctl\` manages the cluster. Run it on any of its machines. Changes need root. Add \`--help\` to a command to see its options, or \`-o json\` to get JSON for scripts.
 
 ${table(['command', 'what it does'], await clusterctlCommands())}
 
@@ -176,8 +176,8 @@ ${eventTable(Object.entries(logOnlyEvents))}
 
 ## Metrics
 
-Each agent serves its metrics on \`http://127.0.0.1:7480/metrics\` (setting \`http.bind\`). The metrics of the nodes, SLURM and Kubernetes come
-first. Only one member exports each of them: the leader, the SLURM controller, or the Kubernetes coordinator. The other metrics describe the
+Each agent serves its metrics on \`http://127.0.0.1:7480/metrics\` (setting \`http.bind\`). The metrics of the machines, SLURM and Kubernetes come
+first. Only one machine exports each of them: the leader, the SLURM controller, or the Kubernetes coordinator. The other metrics describe the
 agents themselves, and help developers diagnose problems.
 
 ${table(['metric', 'type', 'meaning'], await metrics())}
@@ -188,10 +188,10 @@ ${table(['metric', 'type', 'meaning'], await metrics())}
 | --- | --- |
 | \`/etc/clusteros/cluster.key\` | the cluster key |
 | \`/etc/clusteros/{node.yaml,tailscale.env,wifi.env}\` | settings |
-| \`/var/lib/clusteros/node.key\` | the identity of this member |
+| \`/var/lib/clusteros/node.key\` | the identity of this machine |
 | \`/var/lib/clusteros/log/\` | the replicated log |
 | \`/var/lib/clusteros/format\` | the format of the data folder |
-| \`/var/lib/clusteros/members/\` | a cache of the member table. You can delete it while the agent is stopped |
+| \`/var/lib/clusteros/members/\` | a cache of the membership table. You can delete it while the agent is stopped |
 | \`/var/lib/clusteros/copies/\` | copies of a service's state, on standbys |
 | \`/var/lib/clusteros/log.before-recovery-*\`, \`log.given-up-*.json\` | old logs. Nothing reads them |
 | \`/run/clusteros/agent.sock\` | socket for clusterctl |

@@ -217,7 +217,7 @@ test('a third machine detects that its disk is a copy, and joins as a new node',
     // first-boot logs this before it changes the machine-id, so journalctl only finds it with --merge.
     const thisBoot = '_BOOT_ID="$(tr -d - < /proc/sys/kernel/random/boot_id)"';
     const said = await copy.must(`journalctl --merge ${thisBoot} -u first-boot --no-pager`);
-    assert.match(said, /this disk comes from another machine, so this machine will become a new node/);
+    assert.match(said, /this disk comes from another machine, so this machine will get a new identity/);
     // The old identity is kept, readable by root only.
     assert.match(await copy.must('stat -c "%a" /var/lib/clusteros/former-*'), /^700$/m);
   });

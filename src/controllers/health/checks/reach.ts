@@ -37,7 +37,7 @@ export function reachCheck(counterparts: Counterparts): HealthCheck {
 export const connectRequest = (currentView: Context['view']): RequestHandlers => ({
   async 'health.connect'(host, { port }, asker) {
     const node = (await currentView()).nodes.find(({ id }) => id === asker);
-    if (!node) throw new Error('the asker is not a member yet');
+    if (!node) throw new Error('the machine that asks is not in the cluster yet');
     return await host.accepts(node.ip, port, connectTimeoutMs);
   },
 });

@@ -57,6 +57,6 @@ export async function isRoleConfirmed(
  * @throws Error if this member has not yet synchronised with a leader
  */
 export function hasRole(view: ClusterView | undefined, asker: string, token: number): boolean {
-  if (!view?.isCurrent) throw new Error('this member has not yet synchronised with the leader');
+  if (!view?.isCurrent) throw new Error('this machine has not yet synchronised with the leader');
   return view.assignments.some(each => each.node === asker && each.token === token);
 }

@@ -40,12 +40,12 @@ export const settingsValidator: SettingsValidator = {
     const least = versionFrom(settings.minimumVersion);
     const versions = view.nodes.flatMap(node => versionOf(node) ?? []);
     if (least && versions.length > 0 && versions.every(each => compareVersions(each, least) < 0))
-      return { refused: `no member has k3s ${settings.minimumVersion} or later`, path: ['minimumVersion'] };
+      return { refused: `no machine has k3s ${settings.minimumVersion} or later`, path: ['minimumVersion'] };
     return {
       settings: withoutUsualDns(settings),
       changes: [
         ...changesBetween(before, settings),
-        ...strangers.map(name => `${name} is not a member, so its role has no effect yet`),
+        ...strangers.map(name => `${name} is not in the cluster, so its role has no effect yet`),
       ],
       disruptions: disruptionsOf(view, before, settings),
     };
@@ -74,6 +74,6 @@ function disruptionsOf(
   );
   return leaving.map(
     ({ name }) =>
-      `terminate the pods on ${name}, which will leave Kubernetes (data on the node's disk will be kept)`,
+      `terminate the pods on ${name}, which will leave Kubernetes (data on the machine's disk will be kept)`,
   );
 }

@@ -56,9 +56,9 @@ export class Admissions {
   /** Resolves with a join token for an agent, or with an empty string for a server. */
   async #admit(host: Host, view: ClusterView, asker: string, role: string): Promise<string> {
     const holder = holdersOf(view, role).find(({ node }) => node === asker);
-    if (!holder) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
+    if (!holder) throw wait(`the coordinator has not yet seen this machine's ${role} role assignment`);
     // k3s exits when its server is removed from etcd. Readmitting the server at this point would keep the `leave` operation from finishing.
-    if (leaveOf(view, asker)) throw wait("this node's role is being unassigned");
+    if (leaveOf(view, asker)) throw wait("this machine's role is being unassigned");
     if (role === roles.server) this.#assertNoneJoins(view, asker);
     const etcd = await this.#removeFormer(view, holder.member);
     if (role === roles.agent) return this.#joinToken(host, view, holder);
@@ -125,7 +125,7 @@ export class Admissions {
 function assertCoordinator(view: ClusterView): void {
   const token = coordinatorOf(view)?.token ?? 0;
   if (view.roleLease.leftMs() === 0 || !view.roleLease.stands(token))
-    throw wait('another member is becoming the coordinator');
+    throw wait('another machine is becoming the coordinator');
 }
 
 /**
@@ -152,7 +152,7 @@ function assertReplaceable(view: ClusterView, node: KubeNode): void {
   const former = memberOf(node);
   if (former === '' || nodeOf(view, former)) {
     const why =
-      former === '' ? 'was added to Kubernetes manually' : 'in Kubernetes belongs to another member';
+      former === '' ? 'was added to Kubernetes manually' : 'in Kubernetes belongs to another machine';
     throw new ServiceError(newProblem('name-in-use', { name, why }));
   }
   if (isGone(node)) return;

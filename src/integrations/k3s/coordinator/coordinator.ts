@@ -138,7 +138,7 @@ export class Coordinator implements RoleGroup {
   }
 
   #viewOrThrow(): ClusterView {
-    if (!this.#view) throw new Error('this member is not the coordinator yet');
+    if (!this.#view) throw new Error('this machine is not the coordinator yet');
     return this.#view;
   }
 

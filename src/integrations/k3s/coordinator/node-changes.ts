@@ -34,7 +34,7 @@ export interface Draining {
 /** Why the node takes no new pods; undefined if it does. */
 export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining | undefined {
   if (drain && !drain.isCordonOnly) return { reason: drain.reason, forceAtMs: drain.requeueAtMs };
-  if (leaveOf(view, id)) return { reason: "this node's role is being unassigned", forceAtMs: 0 };
+  if (leaveOf(view, id)) return { reason: "this machine's role is being unassigned", forceAtMs: 0 };
   return drain && { reason: drain.reason, forceAtMs: 0, isCordonOnly: true };
 }
 

@@ -18,7 +18,7 @@ export function k3sWork(view: ClusterView, node: ViewNode): readonly Work[] {
     each => each.id !== node.id && each.standing !== 'observer' && !isEvacuating(each),
   );
   if (node.drain?.isCordonOnly || coordinatorOf(view)?.node !== node.id || !canMove) return pods;
-  return [...pods, { text: 'the k3s coordinator has not moved to another member yet', isKnown: false }];
+  return [...pods, { text: 'the k3s coordinator has not moved to another machine yet', isKnown: false }];
 }
 
 export function k3sDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {

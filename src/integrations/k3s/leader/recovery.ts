@@ -47,7 +47,7 @@ function failureOf(view: ClusterView, { id, node }: OperationView): RecoveryProg
   const later = view.operations.find(each => each.kind === 'recover' && each.id > id);
   if (later) return { reason: 'superseded', detail: `operation ${later.id} replaces it` };
   const server = holdersOf(view, roles.server).find(each => each.node === node);
-  if (!server) return { reason: 'no-server', detail: 'the member is no longer a Kubernetes server' };
+  if (!server) return { reason: 'no-server', detail: 'the machine is no longer a Kubernetes server' };
   const { report } = server;
   const isUnable = report?.state === 'failing' && report.step === 'check' && unable.includes(faultOf(report));
   return isUnable ? { reason: faultOf(report) ?? '', detail: reportText(report) } : undefined;

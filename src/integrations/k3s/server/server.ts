@@ -73,7 +73,7 @@ export class K3sServer {
     const own = await inspect(host, view, this.#means, 'server');
     const { running } = own;
     if (!running && !(await isRoleConfirmed(view, counterparts, assignment.token)))
-      throw new Waiting('start', 'waiting for a leader to confirm that this node is still a server');
+      throw new Waiting('start', 'waiting for a leader to confirm that this machine is still a server');
     const isLeaving = leaveOf(view, view.self.id) !== undefined;
     const state = running ? await this.#look(host, view) : { problem: 'k3s is not running', node: undefined };
     const pass = { view, assignment, token, isFirst, isCoordinator, isLeaving, ...own, ...state };
@@ -165,7 +165,8 @@ export class K3sServer {
     if (fix) return fix;
     if (!running) {
       // Do not start a leaving server that has no datastore, because k3s would rejoin etcd while the coordinator is removing the member.
-      if (!traces.isMember && isLeaving) throw new Waiting('start', "this node's role is being unassigned");
+      if (!traces.isMember && isLeaving)
+        throw new Waiting('start', "this machine's role is being unassigned");
       return restarts.start(life, 'start k3s as a server', async () => {
         // k3s creates only its default snapshot folder (k3s, pkg/etcd, snapshotDir).
         await host.ensureFolder(folders.snapshots, { mode: 0o700 });
@@ -207,8 +208,11 @@ export class K3sServer {
     // The coordinator cannot admit its own server.
     if (!isFixable || isCoordinator) return undefined;
     if (isLeaving)
-      throw new Waiting('start', 'this node was removed from etcd, and its server role is being unassigned');
-    return this.#admission(pass, `ask the coordinator to admit this node again (${failure})`);
+      throw new Waiting(
+        'start',
+        'this machine was removed from etcd, and its server role is being unassigned',
+      );
+    return this.#admission(pass, `ask the coordinator to admit this machine again (${failure})`);
   }
 
   /** Stops k3s, so that the next pass starts it again. */
@@ -272,12 +276,12 @@ function whyAdmission({
   if (isFirst) return undefined;
   // A datastore from an earlier role assignment is stale: it lacks all writes made since that assignment ended.
   const isCurrent = installation?.token === assignment.token || (traces.isMember && isCoordinator);
-  if (!isCurrent) return 'ask the coordinator to admit this node';
+  if (!isCurrent) return 'ask the coordinator to admit this machine';
   // If this server was removed from etcd, its settings must be corrected before k3s starts. On startup, k3s moves the datastore aside and
   // joins whichever server is named in the settings.
   if (!traces.isRemoved) return undefined;
-  if (isLeaving) throw new Waiting('admission', "this node's role is being unassigned");
-  return 'ask the coordinator to admit this node again: it was removed from etcd';
+  if (isLeaving) throw new Waiting('admission', "this machine's role is being unassigned");
+  return 'ask the coordinator to admit this machine again: it was removed from etcd';
 }
 
 /** True when the coordinator is another server and has encrypted the datastore with the current server token. */

@@ -1,5 +1,5 @@
 #!/bin/sh
-# SLURM's TaskProlog, which runs before each task. docs/first-jobs.md lists all that it sets. Every task pays for each program that is
+# SLURM's TaskProlog, which runs before each task. docs/guarantees.md lists all that it sets. Every task pays for each program that is
 # started here, so the usual case starts none.
 : "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${login_tmp:?}" "${spool:?}" "${has_plugin:?}"
 : "${scratch_ready:?}" "${modules:?}" "${lmod_init:?}" "${failure_mark:?}" "${missing_folders:?}" "${job_commands?}"

@@ -11,6 +11,6 @@ export function drainReason(member: ViewNode): string | undefined {
   const { state } = member;
   const reasons = ownReasons(member);
   if (reasons !== '') return `${drainMark}${reasons}`;
-  if (state === 'dead') return `${drainMark}the member is dead`;
+  if (state === 'dead') return `${drainMark}the machine is dead`;
   return state === 'left' ? `${drainMark}the agent was stopped` : undefined;
 }

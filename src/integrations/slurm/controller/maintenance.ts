@@ -28,7 +28,7 @@ export function controllerMaintenance(parts: {
   const { counterparts, copies, queueUsers, record } = parts;
   return [
     {
-      what: 'cannot update the nodes in slurmctld',
+      what: 'cannot update the machines in slurmctld',
       warns: 'slurm-upkeep',
       async run(host, view) {
         await keepNodeConf(host, view, true);
@@ -36,7 +36,7 @@ export function controllerMaintenance(parts: {
         await keepNodes(host, view);
       },
     },
-    { what: 'cannot list the jobs of absent members', run: strandedJobs },
+    { what: 'cannot list the jobs of absent machines', run: strandedJobs },
     {
       what: 'cannot create a log file',
       async run(host) {

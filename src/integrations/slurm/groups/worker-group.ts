@@ -111,7 +111,7 @@ function repairsWith(foreignDrain: ForeignDrain): readonly MaintenanceStep[] {
   const lostEndings = new LostEndings();
   return [
     {
-      what: 'the node gets no jobs',
+      what: 'the machine gets no jobs',
       warns: 'slurm-upkeep',
       run: (host, view) => stuckSteps.end(host, foreignDrain.node, view.nowMs, missesData(ownNode(view))),
     },
@@ -124,7 +124,7 @@ function repairsWith(foreignDrain: ForeignDrain): readonly MaintenanceStep[] {
       run: (host, view) => lostEndings.requeue(host, view.self.name, view.nowMs),
     },
     {
-      what: 'cannot resume the node in SLURM',
+      what: 'cannot resume the machine in SLURM',
       warns: 'slurm-upkeep',
       run: (host, view) => foreignDrain.keep(host, view),
     },

@@ -20,7 +20,7 @@ const mungeFolders: readonly (readonly [string, number])[] = [
 ];
 const asMunge = ['setpriv', '--reuid', 'munge', '--regid', 'munge', '--clear-groups'] as const;
 
-export const noKeyText = "cannot decrypt the munge key with this node's cluster key";
+export const noKeyText = "cannot decrypt the munge key with this machine's cluster key";
 
 /** The next step needed to run munged with `key`. `mutex` prevents two roles from restarting munged at the same time. */
 export async function missingMungeStep(

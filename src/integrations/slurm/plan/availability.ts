@@ -59,20 +59,20 @@ export function slurmWork(view: ClusterView, node: ViewNode): readonly Work[] {
   if (controller?.node === node.id && successorsOf(view, node).length > 0)
     return [
       ...jobs,
-      { text: 'the SLURM controller has not moved to another member yet', isKnown: false, isRole: true },
+      { text: 'the SLURM controller has not moved to another machine yet', isKnown: false, isRole: true },
     ];
   // The next controller may still need this node's copy of the queue.
   if (controller?.former?.node === node.id && !isControllerReady(view))
     return [
       ...jobs,
-      { text: 'the SLURM controller is not ready on another member yet', isKnown: false, isRole: true },
+      { text: 'the SLURM controller is not ready on another machine yet', isKnown: false, isRole: true },
     ];
   return jobs;
 }
 
 export function slurmDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {
   if (controllerAssignment(view)?.node !== node.id || successorsOf(view, node).length > 0) return [];
-  const text = 'nobody could submit jobs: no other member can take over the SLURM controller';
+  const text = 'nobody could submit jobs: no other machine can take over the SLURM controller';
   return [{ text, isPermanent: controllerCandidates(view).length === 1 }];
 }
 

@@ -250,7 +250,9 @@ async function collect(host: Host, id: string, isRecorded: boolean): Promise<Job
   const { nodes, rawId = '' } = queued ?? recorded.findLast(each => !each.id?.includes('.')) ?? {};
   if (rawId === '') return null;
   const hosts = nodes
-    ? (await outputOf(host, 'listing the nodes', ['scontrol', 'show', 'hostnames', nodes])).trim().split('\n')
+    ? (await outputOf(host, 'listing the machines', ['scontrol', 'show', 'hostnames', nodes]))
+        .trim()
+        .split('\n')
     : [];
   // sstat fails if a node is down or a step has just ended. The use is then unknown.
   const sstat = () =>

@@ -50,7 +50,7 @@ export async function markFormer(host: Host, takenFile: string, token: number): 
 /** @throws Error if this machine does not have the current state folder */
 async function takeoversSince(host: Host, takenFile: string, token: number) {
   if (!(Number(await textOrEmpty(host, takenFile)) > token))
-    throw new Error('this node has not taken over the queue');
+    throw new Error('this machine has not taken over the queue');
   const all = await takeovers(host);
   return { all, after: all.findLast(({ from, to }) => from <= token && token < to) };
 }

@@ -48,7 +48,7 @@ export class StuckSteps {
     const late = jobs.find(({ sinceMs }) => nowMs - sinceMs >= reportAfterMs);
     if (late)
       throw new Error(
-        `job ${late.id} of ${late.user} does not end: look for its processes, or reboot this member`,
+        `job ${late.id} of ${late.user} does not end: look for its processes, or reboot this machine`,
       );
   }
 }

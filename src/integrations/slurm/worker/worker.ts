@@ -82,7 +82,7 @@ export async function missingWorkerStep(
       await stopDaemon(host, slurmd);
     });
   if (isRunning && ((await runningName(host)) ?? view.self.name) !== view.self.name)
-    return action('slurmd', 'restart slurmd with the new name of this member', () =>
+    return action('slurmd', 'restart slurmd with the new name of this machine', () =>
       stopDaemon(host, slurmd),
     );
   if (isRunning && confines(view) && (await hasLostScope(host)))
@@ -130,7 +130,7 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
     return waiting('slurmd', 'waiting for the shared home folders');
   const own = ownNode(view);
   if (own && lacksPackages(view, own)) return waiting('slurmd', 'waiting for the packages to be installed');
-  if (own && isMeasuring([own])) return waiting('slurmd', 'waiting until the site of this member is known');
+  if (own && isMeasuring([own])) return waiting('slurmd', 'waiting until the site of this machine is known');
   // Without a controller, slurmd would wait for at least 9 s and then exit.
   if (!isControllerReady(view)) return waiting('slurmd', `waiting for the controller on ${controller.name}`);
   if ((await textOrEmpty(host, files.slurmConf)) !== nodeConfText(view))

@@ -110,7 +110,7 @@ for (const names of [
     missFirst(scene, 'b');
     const { verdict, fixes, lineOf } = scene.after(19 * 60);
     assert.deepEqual(
-      [verdict, fixes, lineOf('members')],
+      [verdict, fixes, lineOf('machines')],
       ['settling', [], 'rebooting: a is rebooting; nothing to do'],
     );
     assert.deepEqual(scene.after(60).codes, [names.length === 3 ? 'member-left' : 'quorum-lost']);

@@ -110,7 +110,7 @@ test('a node that was added manually or belongs to another member keeps its name
   assert.match(reportText(bench.report(doris, 'agent')), /manually.*kubectl delete node doris/);
   assert.ok(kube.nodes.has('doris'), 'the coordinator does not delete it');
   kube.change('doris', { labels: { 'clusteros.io/member': bench.node('borea').id } });
-  assert.match(JSON.stringify(await asked(bench, doris, 'agent')), /refused.*belongs to another member/);
+  assert.match(JSON.stringify(await asked(bench, doris, 'agent')), /refused.*belongs to another machine/);
   bench.k3s.deleteNode('doris');
   await bench.settle();
 });

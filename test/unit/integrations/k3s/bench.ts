@@ -90,7 +90,7 @@ export class K3sBench {
   }
 
   node(name: string): Node {
-    return this.nodes.find(each => each.name === name) ?? assert.fail(`there is no member ${name}`);
+    return this.nodes.find(each => each.name === name) ?? assert.fail(`there is no machine ${name}`);
   }
 
   /** Names of the members with a role, sorted. */

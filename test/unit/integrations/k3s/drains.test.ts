@@ -41,7 +41,7 @@ test('a drain moves pods as far as PodDisruptionBudgets allow and reports the ot
   assert.deepEqual(cordon(), [true, 'new fans']);
   assert.deepEqual(podsLeft(), ['lone', 'web', 'daemon', 'over']);
   assert.equal(bench.report(node, 'agent')?.state, 'draining');
-  assert.match(reportText(bench.report(node, 'agent')), /still on the node: default\/lone, default\/web$/);
+  assert.match(reportText(bench.report(node, 'agent')), /still on the machine: default\/lone, default\/web$/);
   kube.change('doris', { unschedulable: false });
   await bench.rounds(5);
   assert.deepEqual(cordon(), [true, 'new fans'], 'somebody had uncordoned the node');

@@ -72,7 +72,7 @@ const admitted: Readonly<Record<string, readonly string[]>> = {
     'etcd cluster join failed: duplicate node name found, please use a unique name for this node',
   ],
   'etcd-member-removed': [
-    'the member has been permanently removed from the cluster',
+    'the machine has been permanently removed from the cluster',
     'data-dir used by this member must be removed',
     'This node has been removed from the cluster - please restart k3s to rejoin the cluster',
   ],

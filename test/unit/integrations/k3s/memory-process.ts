@@ -107,7 +107,7 @@ function renew(world: MemoryK3s, life: Life): Words | undefined {
   return undefined;
 }
 
-export const removed = 'the member has been permanently removed from the cluster';
+export const removed = 'the machine has been permanently removed from the cluster';
 const preparing = 'starting kubernetes: preparing server';
 
 function joinAsServer(world: MemoryK3s, machine: MemoryMachine, life: Life): Words | undefined {

@@ -117,7 +117,7 @@ for (const name of ['atlas', 'doris'])
     assert.equal(await node.k3s.withdraw(host), undefined, 'a second call has nothing to do');
     await bench.settle();
     assert.equal(bench.having('server').length, 3);
-    await bench.until(() => !bench.k3s.kube.nodes.has(name), 'Kubernetes to delete its node');
+    await bench.until(() => !bench.k3s.kube.nodes.has(name), 'Kubernetes to delete its machine');
   });
 
 test('a machine that never had a role is not changed', async () => {

@@ -97,14 +97,14 @@ test('the check lists the changes, and what is lost when a node leaves Kubernete
   assert.ok(!('refused' in judgement));
   assert.deepEqual(judgement.changes, ['servers: "auto" becomes 3', 'roles: {} becomes {"doris":"none"}']);
   assert.deepEqual(judgement.disruptions, [
-    "terminate the pods on doris, which will leave Kubernetes (data on the node's disk will be kept)",
+    "terminate the pods on doris, which will leave Kubernetes (data on the machine's disk will be kept)",
   ]);
 });
 
 test('a role for an unknown member is pointed out', async () => {
   const judgement = await validated(await readyBench(1), { roles: { nobody: 'server' } });
   assert.partialDeepStrictEqual(judgement, {
-    changes: ['nobody is not a member, so its role has no effect yet'],
+    changes: ['nobody is not in the cluster, so its role has no effect yet'],
   });
 });
 
@@ -122,5 +122,5 @@ test('a minimum version that no member has is refused', async () => {
   const bench = await readyBench(1);
   for (const node of bench.nodes) node.facts = { versions: { k3s: 'v1.35.1' } };
   const judgement = await validated(bench, { minimumVersion: 'v1.99.0' });
-  assert.deepEqual(judgement, { path: ['minimumVersion'], refused: 'no member has k3s v1.99.0 or later' });
+  assert.deepEqual(judgement, { path: ['minimumVersion'], refused: 'no machine has k3s v1.99.0 or later' });
 });

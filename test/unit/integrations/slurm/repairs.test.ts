@@ -114,7 +114,7 @@ test('after a failover, nodes with running jobs register again, even if slurmctl
   assert.deepEqual(await pass(), ready);
   assert.deepEqual(signals, ['slurmd SIGHUP']);
   const controller = reportOf(node, 'controller');
-  assert.match(reportText(controller), /^cannot update the nodes in slurmctld: /);
+  assert.match(reportText(controller), /^cannot update the machines in slurmctld: /);
   assert.notEqual(
     faultOf(controller) ?? '',
     '',

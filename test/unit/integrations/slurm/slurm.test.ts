@@ -126,7 +126,7 @@ test("a dead member is drained until it is back, and an operator's own drain is 
   a.host.put(`${stateFolder}/nodes/ceres`, `NodeAddr=${c.ip}\nReason=bad disk [root@2026-11-23T12:00:00]`);
   bench.away.add(b.id);
   await bench.settle(a);
-  assert.match(slurmNode(a, 'borea'), /Reason=ClusterOS: the member is dead/);
+  assert.match(slurmNode(a, 'borea'), /Reason=ClusterOS: the machine is dead/);
   bench.away.clear();
   await bench.settle(a);
   assert.deepEqual(states(b), standbyReady);
