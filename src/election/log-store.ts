@@ -77,7 +77,7 @@ export async function openLogStore(folder: string): Promise<LogStore> {
       } catch (error) {
         if (error instanceof NewerFormat)
           throw new LogStoreError(
-            `a newer version of ClusterOS wrote the log in ${folder} (${error.message}): install that version or a later one`,
+            `another version of ClusterOS wrote the log in ${folder}, and this one cannot read it (${error.message}): install that version again`,
           );
         throw new LogStoreError(
           `the log in ${folder} is damaged (${error instanceof Error ? error.message : error}): ${fix}`,
@@ -153,7 +153,7 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
   for await (const [key, value] of db.iterator({ gte: 'entry/', lt: 'entry0' })) {
     const raw = unsealed(value) as Entry;
     const payload = payloadFrom(raw.payload);
-    // The checksum is correct, so an entry that cannot be parsed must have been written by a newer version of ClusterOS.
+    // The checksum is correct, so an entry that cannot be parsed must have been written by another version of ClusterOS.
     if ('refused' in payload) throw new NewerFormat(`${key}: ${payload.refused}`);
     const due = base.index + entries.length + 1;
     if (raw.index !== due || key !== entryKey(raw.index)) throw new Error(`entry ${due} is missing`);

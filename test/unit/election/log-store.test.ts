@@ -75,7 +75,7 @@ test('a log from a newer version is not reported as damaged, so that the operato
   await store.save({ clusterId: 'c', term: 1, votedFor: 'me', commitIndex: 3, truncateFrom: 0, entries });
   await store.close();
   const { message } = await loadError(path);
-  assert.match(message, /^a newer version of ClusterOS wrote .*unknown command dance.*install that version/);
+  assert.match(message, /^another version of ClusterOS wrote .*unknown command dance.*install that version/);
   assert.doesNotMatch(message, /move the data folder/);
 });
 
