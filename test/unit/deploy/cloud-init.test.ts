@@ -1,8 +1,7 @@
-// Checks the cloud-init templates. Unedited templates change nothing and contain no secrets. With all lines uncommented, cloud-init and the
+// Checks the cloud-init templates. Unedited templates change nothing and contain no secrets. With all lines uncommented, the
 // boot programs accept them.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -13,14 +12,9 @@ import { imageSettings } from '../../../deploy/image/settings.ts';
 import { unitsOf } from '../../../deploy/package/clusteros.ts';
 import { loadConfig } from '../../../src/agent/config.ts';
 import { contentProblem, type ImportedFile, importedFiles, targets } from '../../../src/boot/import/files.ts';
-import { isInstalled } from '../../harness/lab/requirements.ts';
+import { templates, text, whole } from '../../harness/cloud-init.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const folder = join(root, 'deploy/cloud-init');
-const templates = readdirSync(folder).filter(name => name.endsWith('.user-data.yaml'));
-const text = (name: string) => readFileSync(join(folder, name), 'utf8');
-/** Uncomments all settings, but keeps the first line and all lines in which a space follows the "#", because these are comments. */
-const whole = (name: string) => text(name).replace(/^#(?! \S|cloud-config)/gm, '');
 
 const shape = z.strictObject({
   ssh_pwauth: z.literal(false),
@@ -109,22 +103,3 @@ for (const name of templates)
       assert.ok(unitsOf(root).includes(unit), unit);
     for (const each of packages ?? []) assert.ok(imagePackages(imageSettings(root, {})).includes(each), each);
   });
-
-test(
-  'cloud-init accepts every template',
-  isInstalled('cloud-init') ? {} : { skip: 'needs cloud-init (package cloud-init)' },
-  () => {
-    using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-cloud-init-'));
-    const own = temporary.path;
-    for (const [index, content] of templates.flatMap(name => [text(name), whole(name)]).entries()) {
-      const file = join(own, `${index}.yaml`);
-      writeFileSync(file, content);
-      const { status, stdout, stderr } = spawnSync('cloud-init', ['schema', '--config-file', file], {
-        encoding: 'utf8',
-      });
-      assert.equal(status, 0, `${stdout}${stderr}`);
-      // The text differs between Debian 12 and 13.
-      assert.match(stdout, /^Valid (cloud-config|schema)/m);
-    }
-  },
-);
