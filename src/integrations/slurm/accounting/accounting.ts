@@ -19,6 +19,7 @@ import {
   asUser,
   awaitAnswer,
   pidOf,
+  slurmctld,
   slurmdbd,
   startDaemon,
   startLimitOf,
@@ -52,7 +53,7 @@ import {
   startDatabase,
   takeContent,
 } from './database.ts';
-import type { Registration } from './registration.ts';
+import { type Registration, sendsRecords } from './registration.ts';
 
 const programs = [
   ['slurmdbd', 'slurmdbd'],
@@ -223,13 +224,17 @@ export async function endAccounting(host: Host): Promise<void> {
 const isOurs = (host: Host) => isGenerated(host, files.accountingConf);
 
 /**
- * Whether slurmctld can start with accounting enabled. Its first such start needs slurmdbd, because slurmctld adds its cluster to the
- * database only when it starts. The dump proves an earlier start, because the first dump follows the registration.
+ * Whether slurmctld can start with accounting enabled. To turn accounting on, it needs slurmdbd, because it adds its cluster and its
+ * resources (TRES) to the database when it starts. To continue, its state is enough. The dump proves an earlier start, because the first dump
+ * follows the registration.
+ * @param ownsState whether the state folder belongs to the current role assignment. If not, an earlier cluster may have left it
  */
-export async function canKeepAccounts(host: Host): Promise<boolean> {
+export async function canKeepAccounts(host: Host, ownsState: boolean): Promise<boolean> {
   const state = await host.listFolder(folders.state);
   const hasRun = state.includes('last_tres') && state.includes(basename(files.accountingDump));
-  return hasRun || accountingListens(host);
+  const isRunning = (await pidOf(host, slurmctld)) !== undefined;
+  const continues = isRunning ? await sendsRecords(host) : ownsState;
+  return (hasRun && continues) || accountingListens(host);
 }
 
 /** The text of slurmdbd.conf(5). */

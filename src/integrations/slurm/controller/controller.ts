@@ -83,7 +83,8 @@ export async function missingControllerStep(
   if (!key) return waiting('munge', noKeyText);
   const unreadable = unreadableSettings(view);
   if (unreadable !== undefined) return waiting('slurmctld', unreadable);
-  const { wanted, plain } = await confsFor(host, view);
+  const ownsState = (await takenBy(host, takenFile)) >= assignment.token;
+  const { wanted, plain } = await confsFor(host, view, ownsState);
   const start = (conf: string, fallback: string, saved = false) =>
     startWithFallback(host, {
       ...parts,
@@ -121,8 +122,7 @@ export async function missingControllerStep(
   }
   // The step above is interrupted if slurmctld is slow to start or the agent crashes. Complete that step here, or accounting will never
   // start.
-  if ((await takenBy(host, takenFile)) < assignment.token)
-    return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
+  if (!ownsState) return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
   const answer = await askQueue(host);
   const hang = parts.hangs.stepFor(host, { pid, answer, nowMs: view.nowMs });
   if (hang) return hang;
@@ -153,10 +153,12 @@ export async function missingControllerStep(
 async function confsFor(
   host: Host,
   view: ClusterView,
+  ownsState: boolean,
 ): Promise<{ readonly wanted: string; readonly plain: string }> {
   const settings = settingsIn(view);
   const hostName = (await textOrEmpty(host, '/proc/sys/kernel/hostname')).trim();
   const version = versionComment(ownNode(view));
+  const keepsAccounts = settings.accounting.enabled && (await canKeepAccounts(host, ownsState));
   const common = {
     clusterName: view.clusterName,
     controllers: [{ hostName, ip: view.self.ip }],
@@ -167,7 +169,7 @@ async function confsFor(
     confines: confines(view),
     hasNamespaces: hasNamespaces(view),
     hasGpus: await hasHadGpus(host, view),
-    ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: '127.0.0.1' } : {}),
+    ...(keepsAccounts ? { accountingHost: '127.0.0.1' } : {}),
   };
   return {
     wanted: slurmConfText({ ...common, settings, local: `${await operatorLines(host)}${version}` }),

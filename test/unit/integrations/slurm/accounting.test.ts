@@ -141,11 +141,27 @@ test('slurmctld uses accounting only if it has accounting state or slurmdbd answ
   assert.deepEqual([report().state, faultOf(report()) ?? ''], ['failing', 'program-missing']);
   assert.match(reportText(report()), /apt-get install slurmdbd/);
   a.host.put('/var/lib/slurm/slurmctld/last_tres', 'as of earlier');
+  a.host.kill('slurmctld');
   await bench.settle(a);
   assert.match(a.host.text(controllerConf), /accounting_storage\/none/, 'every slurmctld writes last_tres');
-  a.host.put('/var/lib/slurm/slurmctld/accounting.sql.gz', 'gzip ');
+  a.host.put(dump, 'gzip ');
+  await bench.settle(a);
+  assert.match(a.host.text(controllerConf), /accounting_storage\/none/, 'only slurmdbd can turn it on');
+  a.host.kill('slurmctld');
   await bench.settle(a);
   assert.match(a.host.text(controllerConf), /accounting_storage\/slurmdbd/);
+});
+
+test('the first slurmctld of a cluster does not trust the accounting state that an earlier cluster has left', async () => {
+  const { a } = await accountingCluster(({ host }) => {
+    host.programs.delete('slurmdbd');
+    host.kill('slurmctld');
+    host.files.delete(takenFile);
+    host.put('/var/lib/slurm/slurmctld/last_tres', 'of another version');
+    host.put(dump, 'gzip -- Dump completed\n');
+  });
+  assert.equal(reportOf(a, 'controller').state, 'ready');
+  assert.match(a.host.text(controllerConf), /accounting_storage\/none/);
 });
 
 test('a slurmctld that does not register with slurmdbd is restarted with backoff, and is reported meanwhile', async () => {
