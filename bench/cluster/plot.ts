@@ -25,7 +25,7 @@ function panelOf(sizes: readonly number[], { title, lines }: Panel): string {
   });
   const ticks = sizes.map(size => `<text x="${x(size)}" y="${bottom + 18}">${size}</text>`);
   return `<text x="${width / 2}" y="20" font-weight="bold">${title}</text><path d="M${left} ${top}V${bottom}H${width - left}" fill="none" stroke="#888"/>
-${ticks.join('')}<text x="${width / 2}" y="${height - 6}">members</text>\n${drawn.join('\n')}`;
+${ticks.join('')}<text x="${width / 2}" y="${height - 6}">machines</text>\n${drawn.join('\n')}`;
 }
 
 export function plotOf(sizes: readonly number[], panels: readonly Panel[]): string {

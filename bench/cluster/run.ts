@@ -70,7 +70,7 @@ const commands: Part = {
     add('`clusterctl members`', '2.5 × an empty Node.js', all.members, etcdctl);
     add('`clusterctl status`', '', all.status, `an empty Node.js: ${summary(all.node, milliseconds)}`);
     add('`clusterctl job show`', '', all.job, '');
-    add("completion of a member's name", '', all.completion, '');
+    add("completion of a machine's name", '', all.completion, '');
   },
 };
 
@@ -130,7 +130,7 @@ function draw(costs: readonly Cost[]): void {
       lines: spread(each => each.residentBytes.map(bytes => bytes / 2 ** 20), 'largest'),
     },
     {
-      title: 'Start of all members on one computer, s',
+      title: 'Start of all machines on one computer, s',
       lines: {
         'until the first job': costs.map(each => each.formMs / 1000),
         'and with homes': costs.map(each => (each.formMs + each.elapsedMs) / 1000),
