@@ -17,6 +17,15 @@ const tasksFolder = '/run/clusteros-tasks';
 const runtimeMaxS = 7 * 86_400;
 /** Somebody waits for these, so they do not give way to jobs. */
 const brief: readonly TaskKind[] = ['create-folders', 'read-quotas', 'set-quotas', 'write-kubeconfigs'];
+/** These make a plan within a time limit. If they gave way to jobs, the plan of a busy machine would be incomplete. */
+const planning: readonly TaskKind[] = [
+  'count-owners',
+  'find-owned',
+  'plan-copy',
+  'room',
+  'survey',
+  'try-mount',
+];
 
 /** Empty once the package is installed. Before that, the setup runs from an unpacked copy, which has its own libraries. */
 const unpackedIn = isSea()
@@ -132,9 +141,10 @@ export class Task<Kind extends TaskKind> {
     await write(taskFiles.status, { state: 'running', text: 'starting' });
     const command = [...program, 'task', this.#kind, folder] as const;
     const limitS = options.runtimeMaxS ?? runtimeMaxS;
+    const givesWay = !brief.includes(this.#kind) && !planning.includes(this.#kind);
     const properties = [
       'PrivateMounts=yes',
-      ...(brief.includes(this.#kind) ? [] : ['Nice=10', 'CPUWeight=20', 'IOWeight=20']),
+      ...(givesWay ? ['Nice=10', 'CPUWeight=20', 'IOWeight=20'] : []),
       ...(unpackedIn === '' ? [] : [`Environment=LD_LIBRARY_PATH=${process.env.LD_LIBRARY_PATH ?? ''}`]),
       'LimitCORE=0',
       'TimeoutStopSec=1',
