@@ -1,5 +1,5 @@
 // Runs the tests (CONTRIBUTING.md). No test is ever retried. The exit code is 0 only if at least one test passed and none failed.
-// A journey that did not run counts as failed.
+// A journey that did not run counts as failed, unless END_BY left no time for it.
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,14 @@ import {
   results,
   startFiles,
 } from './harness/runner.ts';
-import { areasOf, fileOf, journeysReplacedBy, sliceOf } from './harness/slices.ts';
+import {
+  areasOf,
+  fileOf,
+  journeySecondsMax,
+  journeysReplacedBy,
+  journeysWithin,
+  sliceOf,
+} from './harness/slices.ts';
 import { changedPaths, commitOf } from './harness/submission.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
@@ -109,9 +116,10 @@ const areas = slice ? areasAt(suite, slice) : (suites[suite ?? ''] ?? {});
 const asked = only ? only.split(',') : Object.keys(areas);
 const unknown = asked.find(name => !Object.hasOwn(areas, name));
 if (unknown !== undefined) refuse(`unknown area "${unknown}"`);
-/** Unix time in seconds at which the compilation of k3s stops, so that CI ends in time. */
-const compileUntilS = Number(process.env.COMPILE_UNTIL || Number.POSITIVE_INFINITY);
-if (Number.isNaN(compileUntilS)) refuse('invalid value for COMPILE_UNTIL: use a Unix time in seconds');
+/** Unix time in seconds by which the journeys must have ended. */
+const endByS = Number(process.env.END_BY || Number.POSITIVE_INFINITY);
+if (Number.isNaN(endByS)) refuse('invalid value for END_BY: use a Unix time in seconds');
+const secondsLeft = () => endByS - Date.now() / 1000;
 const missing = positionals.find(file => !existsSync(file));
 if (missing !== undefined) refuse(`file not found: ${missing}`);
 if (values.jobs !== undefined && positionals.length === 0) refuse('--jobs needs a list of test files');
@@ -146,22 +154,17 @@ async function prepareTailnet(): Promise<void> {
     await prepare('compile tailscaled and headscale, unless they are cached (takes minutes)', buildTools);
 }
 
-/** The areas that cannot run because COMPILE_UNTIL has stopped their compiler. */
-const outOfTime = new Set<string>();
-
-/** Compiles k3s for as long as there is time. */
-async function compileK3sFor(area: string): Promise<void> {
+/** Compiles k3s for as long as there is still time for its journey. */
+async function compileK3s(): Promise<void> {
   if (isBuilt() || missingForBuild() !== '') return;
-  const leftMs = Math.round(compileUntilS * 1000 - Date.now());
+  const leftMs = Math.ceil((secondsLeft() - journeySecondsMax('kubernetes')) * 1000);
   if (leftMs > 0) {
     const signal = Number.isFinite(leftMs) ? AbortSignal.timeout(leftMs) : undefined;
     await buildK3s(console.log, k3sVersion, signal).catch(error => {
       if (!signal?.aborted) throw error;
     });
   }
-  if (isBuilt()) return;
-  console.log("the time is up; the next run continues from Go's cache");
-  outOfTime.add(area);
+  if (!isBuilt()) console.log("the time is up; the next run continues from Go's cache");
 }
 
 const needsOlderK3s = areas.k3s?.includes('test/faults/k3s/rolling-upgrade.test.ts');
@@ -175,7 +178,7 @@ async function prepareArea(area: string): Promise<void> {
     missingForKernel() === undefined
   )
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
-  if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', () => compileK3sFor(area));
+  if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', compileK3s);
   if (area === 'k3s' && missingForBuild() === '')
     for (const version of [k3sVersion, ...(needsOlderK3s ? [olderK3sVersion] : [])])
       await prepare(`compile k3s ${version}, unless it is cached`, () => buildK3s(console.log, version));
@@ -209,15 +212,7 @@ async function runQuickTests(): Promise<void> {
 }
 
 /** These journeys mostly wait, so two run at once. The longest come first, so that the last ones end together. */
-const lightJourneys = [
-  'used-machine',
-  'upgrade',
-  'install',
-  'config-and-api',
-  'attacks',
-  'power-cuts',
-  'restores',
-];
+const lightJourneys = ['upgrade', 'install', 'config-and-api', 'attacks', 'power-cuts', 'restores'];
 
 /** The areas in the order in which they run. Most run one file at a time, because a cluster can use all cores. */
 function batches(): readonly { readonly names: readonly string[]; readonly filesAtOnce: number }[] {
@@ -237,7 +232,7 @@ function judge(area: string, files: readonly FileResult[]): string {
   if (files.some(each => each.hasFailed)) return `FAILED   ${time}`;
   if (files.some(({ passed, skipped }) => passed > 0 && (suite !== 'e2e' || skipped === 0)))
     return `PASSED   ${time}`;
-  if (suite === 'e2e' && !outOfTime.has(area)) count(`the journey ${area} did not run`, false);
+  if (suite === 'e2e') count(`the journey ${area} did not run`, false);
   return `NOT RUN  ${area}`;
 }
 
@@ -248,17 +243,26 @@ async function runAreas(): Promise<void> {
       process.env.CLUSTEROS_TEST_PACKAGE = packageFile();
     });
   const lines = new Map(asked.map(area => [area, '']));
-  for (const { names, filesAtOnce } of batches()) {
+  for (const batch of batches()) {
+    const { filesAtOnce } = batch;
+    const inTime = (all: readonly string[]) =>
+      suite === 'e2e' ? journeysWithin(secondsLeft(), all, filesAtOnce) : all;
     // On a cold machine, CI compiles k3s only once, last, and for as long as there is time.
-    if (names.includes('k3s') && Number.isFinite(compileUntilS) && !isBuilt()) {
+    if (batch.names.includes('k3s') && Number.isFinite(endByS) && !isBuilt()) {
       lines.set('k3s', 'NOT RUN  k3s (it is not compiled yet)');
       continue;
     }
-    for (const area of names) {
+    const prepared = inTime(batch.names);
+    for (const area of prepared) {
       const { failed } = results;
       await prepareArea(area);
       if (results.failed > failed) lines.set(area, `FAILED   ${area} (its build)`);
     }
+    // The builds may have used up the time.
+    const names = inTime(prepared);
+    for (const area of batch.names.filter(each => !names.includes(each)))
+      lines.set(area, lines.get(area) || `NOT RUN  ${area} (it could end after END_BY)`);
+    if (names.length === 0) continue;
     const ended = await startFiles(
       names.join(', '),
       names.flatMap(area => areas[area] ?? []),

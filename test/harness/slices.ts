@@ -97,6 +97,24 @@ export function journeysReplacedBy(names: readonly string[], seconds: Durations)
   return hasLongFile ? ['homes', 'kubernetes', 'limits'] : [];
 }
 
+/** How long a journey can take on a slow computer. That is about twice the usual time. */
+export function journeySecondsMax(name: string): number {
+  const long: Durations = { homes: 1400, kubernetes: 1100, limits: 900, 'used-machine': 800 };
+  return long[name] ?? 650;
+}
+
+/** Returns those of the journeys that end within `leftS` seconds, if `atOnce` of them run at a time, in this order. */
+export function journeysWithin(leftS: number, names: readonly string[], atOnce: number): readonly string[] {
+  const busyS = Array.from({ length: atOnce }, () => 0);
+  return names.filter(name => {
+    const startS = Math.min(...busyS);
+    const endS = startS + journeySecondsMax(name);
+    if (endS > leftS) return false;
+    busyS[busyS.indexOf(startS)] = endS;
+    return true;
+  });
+}
+
 /** Returns the path of the file that test/faults/seconds.json calls `name`. */
 export const fileOf = (name: string): string =>
   `test/${name.startsWith('simulation/') ? '' : 'faults/'}${name}.test.ts`;

@@ -4,7 +4,14 @@ import { globSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import seconds from '../../faults/seconds.json' with { type: 'json' };
 import { must } from '../../harness/command.ts';
-import { areasOf, fileOf, journeysReplacedBy, sliceOf } from '../../harness/slices.ts';
+import {
+  areasOf,
+  fileOf,
+  journeySecondsMax,
+  journeysReplacedBy,
+  journeysWithin,
+  sliceOf,
+} from '../../harness/slices.ts';
 import { changedPaths } from '../../harness/submission.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 
@@ -74,6 +81,16 @@ test('the submission begins after the base, or four hours before its last commit
   assert.deepEqual(changedPaths(cwd, 'HEAD'), ['last', 'first']);
   assert.deepEqual(changedPaths(cwd, 'HEAD', 'HEAD'), ['last', 'first']);
   assert.deepEqual(changedPaths(cwd, 'HEAD', 'HEAD~'), ['last']);
+});
+
+test('only the journeys that can end in time begin, and a short one may follow one that is too long', () => {
+  const light = ['upgrade', 'install', 'attacks'];
+  const lightS = journeySecondsMax('upgrade');
+  assert.deepEqual(journeysWithin(Number.POSITIVE_INFINITY, light, 2), light);
+  assert.deepEqual(journeysWithin(2 * lightS, light, 2), light);
+  assert.deepEqual(journeysWithin(2 * lightS - 1, light, 2), ['upgrade', 'install']);
+  assert.deepEqual(journeysWithin(journeySecondsMax('limits'), ['homes', 'limits'], 1), ['limits']);
+  assert.deepEqual(journeysWithin(-1, light, 2), []);
 });
 
 test('test/faults/seconds.json has the duration of every file, so that each gets its turn', () => {
