@@ -38,18 +38,24 @@ export async function untilWorks(host: Host, what: string, argv: readonly string
   await waitFor(works, { what, timeoutMs: phaseTimeoutMs, explain: () => output });
 }
 
+/** The time limit frees the nodes if slurmctld has missed the end of srun. */
 const jobOn = ({ length }: readonly Host[], command: string) =>
-  `timeout --kill-after=10 60 srun --nodes ${length} --mem=10 --immediate=5 ${command}`;
+  `timeout --kill-after=10 60 srun --nodes ${length} --mem=10 --time=2 --immediate=5 ${command}`;
 
 /** Waits until a job has run on all these hosts at once. */
 const untilJobRuns = (hosts: readonly Host[]) =>
   untilWorks(hosts[0] as Host, `a job on ${hosts.length} members`, ['sh', '-c', jobOn(hosts, 'true')]);
 
-/** Starts the agents, and waits until a job has run on all. More than `batch` at once would starve each other on two cores. */
-export async function startAgents(hosts: readonly Host[], batch = 16): Promise<void> {
-  for (let at = 0; at < hosts.length; at += batch) {
-    await onAll(hosts.slice(at, at + batch), 'systemctl start --no-block node-agent');
-    await untilJobRuns(hosts.slice(0, at + batch));
+/** More agents at once would starve each other on two cores. The later batches also share the cores with the agents that already run. */
+const agentsAtOnce = { first: 16, later: 5 };
+
+/** Starts the agents in batches, and waits until a job has run on all. */
+export async function startAgents(hosts: readonly Host[]): Promise<void> {
+  for (let started = 0; started < hosts.length;) {
+    const end = started + (started === 0 ? agentsAtOnce.first : agentsAtOnce.later);
+    await onAll(hosts.slice(started, end), 'systemctl start --no-block node-agent');
+    await untilJobRuns(hosts.slice(0, end));
+    started = end;
   }
 }
 
