@@ -54,7 +54,7 @@ test-vm: node_modules/.installed
 soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
 
-# Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 50 minutes;
+# Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes an hour;
 # ONLY=jobs, commands, sizes or peers runs one part. Needs root, etcd-server, etcd-client and serf. ONLY=home measures the shared folders
 # beside plain NFS, and ONLY=data a data folder.
 bench: node_modules/.installed
