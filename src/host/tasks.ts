@@ -15,16 +15,18 @@ import { waitUntil } from './wait-until.ts';
 /** Only root can enter this folder. It has the password of the backups while a task needs it. */
 const tasksFolder = '/run/clusteros-tasks';
 const runtimeMaxS = 7 * 86_400;
-/** Somebody waits for these, so they do not give way to jobs. */
-const brief: readonly TaskKind[] = ['create-folders', 'read-quotas', 'set-quotas', 'write-kubeconfigs'];
-/** These make a plan within a time limit. If they gave way to jobs, the plan of a busy machine would be incomplete. */
-const planning: readonly TaskKind[] = [
+/** Somebody waits for these, so they do not give way to jobs. A count of files would also run out of time, and leave its plan incomplete. */
+const brief: readonly TaskKind[] = [
   'count-owners',
+  'create-folders',
   'find-owned',
   'plan-copy',
+  'read-quotas',
   'room',
+  'set-quotas',
   'survey',
   'try-mount',
+  'write-kubeconfigs',
 ];
 
 /** Empty once the package is installed. Before that, the setup runs from an unpacked copy, which has its own libraries. */
@@ -141,7 +143,7 @@ export class Task<Kind extends TaskKind> {
     await write(taskFiles.status, { state: 'running', text: 'starting' });
     const command = [...program, 'task', this.#kind, folder] as const;
     const limitS = options.runtimeMaxS ?? runtimeMaxS;
-    const givesWay = !brief.includes(this.#kind) && !planning.includes(this.#kind);
+    const givesWay = !brief.includes(this.#kind);
     const properties = [
       'PrivateMounts=yes',
       ...(givesWay ? ['Nice=10', 'CPUWeight=20', 'IOWeight=20'] : []),
