@@ -20,8 +20,13 @@ export interface Entry {
   readonly payload: Payload;
 }
 
-const sessionShape = z.object({ client: text, seq: count, by: text.optional(), atMs: count.optional() });
-const configurationShape = z.object({ voters: texts, outgoing: texts, learners: texts });
+export const sessionShape = z.object({
+  client: text,
+  seq: count,
+  by: text.optional(),
+  atMs: count.optional(),
+});
+export const configurationShape = z.object({ voters: texts, outgoing: texts, learners: texts });
 
 /** Parses a Raft configuration. Returns undefined if it is malformed. */
 export function configurationFrom(value: unknown): Configuration | undefined {

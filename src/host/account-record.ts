@@ -10,7 +10,7 @@ const adoptionShape = z.object({ uid: z.int(), home: z.string().optional(), grou
 export type Adoption = z.infer<typeof adoptionShape>;
 
 /** `users` and `groups` have the IDs of those that ClusterOS has created. */
-const recordShape = z.object({
+export const recordShape = z.object({
   users: z.record(z.string(), z.int()).default(() => ({})),
   groups: z.record(z.string(), z.int()).default(() => ({})),
   adopted: z.record(z.string(), adoptionShape).default(() => ({})),

@@ -15,7 +15,7 @@ import { Task } from './tasks.ts';
 export const joinPlanIn = (configDir: string) => `${configDir}/renumber-before-joining.json`;
 
 /** `attempt` counts the failures of the first change. */
-const planShape = z.object({ changes: z.array(renumberingShape), attempt: z.int() });
+export const planShape = z.object({ changes: z.array(renumberingShape), attempt: z.int() });
 
 export const savePlan = (host: Host, file: string, changes: readonly Renumbering[], attempt = 0) =>
   changes.length === 0

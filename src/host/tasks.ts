@@ -38,7 +38,7 @@ const program = isSea()
   ? ([`${unpackedIn}/usr/bin/node-agent`] as const)
   : ([process.execPath, ...process.execArgv, process.argv[1] ?? ''] as const);
 
-const savedStatus = taskStatus.extend({ result: z.unknown().optional() });
+export const savedStatus = taskStatus.extend({ result: z.unknown().optional() });
 export type StatusOf<Kind extends TaskKind> = TaskStatus & { readonly result?: OutputOf<Kind> };
 
 interface TaskOptions {

@@ -27,7 +27,7 @@ const count = z.int().min(0).max(absurdCount);
 export const isAddress = (value: unknown): boolean => address.safeParse(value).success;
 
 /** The order here determines the order of the fields in the signed text. */
-const claimShape = z.object({
+export const claimShape = z.object({
   id,
   epoch: count,
   boot: text,

@@ -24,7 +24,7 @@ export function savedFrom({ signed, accusations, state }: MemberRecord): SavedRe
 }
 
 const signatureShape = { publicKey: z.string(), signature: z.string() };
-const savedShape = z.object({
+export const savedShape = z.object({
   signed: z.object({ body: z.string(), ...signatureShape }),
   accusations: z.array(z.object({ observer: z.string(), evidence: z.string(), ...signatureShape })),
   dead: z.boolean().default(false),

@@ -17,7 +17,7 @@ import { usersShape } from './users.ts';
 import type { ClusterView } from './view.ts';
 
 /** The schema of each section, by the name of the controller that follows it. */
-const sectionShapes = {
+export const sectionShapes = {
   users: usersShape,
   packages: packagesShape,
   members: membersShape,

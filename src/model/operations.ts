@@ -4,7 +4,7 @@ import { restoreRequest } from './restore-request.ts';
 import { count, text, texts } from './state/shapes.ts';
 
 /** What each kind of operation is asked to do. */
-const specs = {
+export const specs = {
   /** Assigns a role to a node. */
   join: z.undefined().optional(),
   /** Removes a role from a node, once other nodes have finished the prerequisite steps. */

@@ -9,6 +9,9 @@ import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Assignment } from '../model/state/cluster-state.ts';
 
+/** The highest token of each role, by `SERVICE/ROLE`. */
+export const tokensShape = z.record(z.string(), z.int());
+
 export interface Fence {
   /**
    * Saves the token of `assignment` to disk if it is the highest seen so far for the role.
@@ -45,7 +48,7 @@ async function admitNext(host: Host, file: string, { service, role, token }: Ass
 async function read(host: Host, file: string): Promise<Readonly<Record<string, number>>> {
   const text = (await textOf(host, file)) ?? '{}';
   try {
-    return z.record(z.string(), z.int()).parse(JSON.parse(text));
+    return tokensShape.parse(JSON.parse(text));
   } catch {
     throw new ServiceError(newProblem('fencing-damaged', { file }), { isPermanent: true });
   }

@@ -18,7 +18,7 @@ import { stagingIn } from './work.ts';
 const pinLifeMs = 30 * 86_400_000;
 
 /** `sinceMs` is when the first attempt began. `snapshot` is empty until it has chosen one. */
-const pinShape = z.object({ sinceMs: z.number(), snapshot: z.string() });
+export const pinShape = z.object({ sinceMs: z.number(), snapshot: z.string() });
 export type Pin = z.infer<typeof pinShape>;
 
 /** A power cut can leave the file of a pin empty. */

@@ -51,7 +51,7 @@ export function settingsBackup({ state, wallMs, consensus }: AdminContext['agent
 }
 
 /** The part of a backup that a restore uses. It has been the same since 0.2.0, unlike the rest of the state. */
-const restorable = z.object({
+export const restorable = z.object({
   settings: table(z.object({ version: count, settings })),
   secrets: table(text),
   voting: z.object({ wanted: count, overrides: table(z.enum(['always', 'never'])) }),

@@ -17,7 +17,7 @@ import { invalid, Refusal, rejected } from '../request/refusal.ts';
 const secretName = 'tailscale/oauth-client';
 
 const tag = z.string().regex(/^tag:[a-zA-Z][a-zA-Z0-9-]{0,49}$/, 'must be a tag, for example tag:cluster');
-const shape = z.strictObject({
+export const clientShape = z.strictObject({
   id: z.string().regex(/^[\x21-\x7e]{1,200}$/, 'must be ASCII text without spaces'),
   secret: z.string().regex(/^[\x21-\x7e]{1,500}$/, 'must be ASCII text without spaces'),
   isPreauthorized: z.boolean(),
@@ -34,7 +34,7 @@ export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
 ) => {
   const found = clientSecretFrom(secret);
   const kept = { ...found, id, tags, apiUrl: found.apiUrl ?? (apiUrl === '' ? tailscaleApi : apiUrl) };
-  const issue = shape.safeParse(kept).error?.issues[0];
+  const issue = clientShape.safeParse(kept).error?.issues[0];
   const wrong = problemOfClientSecret(secret);
   const problem = wrong ? `its secret ${wrong}` : issue && `${issue.path.join('.')}: ${issue.message}`;
   if (id !== '' && problem !== undefined) throw invalid('bad-client', `invalid OAuth client: ${problem}`);
@@ -66,9 +66,9 @@ export const createTailnetKey: Handler<'CreateTailnetKey'> = async (
   }
 };
 
-function keptClient({ state, options: { sealer } }: AdminContext['agent']): z.infer<typeof shape> {
+function keptClient({ state, options: { sealer } }: AdminContext['agent']): z.infer<typeof clientShape> {
   const text = new TextDecoder().decode(sealer.open(state.secrets[secretName] ?? ''));
-  if (text !== '') return shape.parse(JSON.parse(text));
+  if (text !== '') return clientShape.parse(JSON.parse(text));
   throw rejected(
     'no-client',
     'the OAuth client is missing or cannot be decrypted: store one with "clusterctl key tailnet keep-client --id ID --secret-file FILE"',

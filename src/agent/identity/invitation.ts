@@ -29,7 +29,7 @@ const factsShape = z.object({
   /** What a member needs packages for. */
   extras: z.object({ storage: z.string(), hasAccounting: z.boolean(), hasMpi: z.boolean() }).optional(),
 });
-const invitationShape = z.object({
+export const invitationShape = z.object({
   /** The ticket's secret, in base64. */
   ticket: z.base64().length(44),
   untilMs: z.number(),

@@ -13,7 +13,11 @@ const keyShape = z
   .string()
   .transform(text => new Uint8Array(Buffer.from(text, 'base64')))
   .refine(({ length }) => length === clusterKeyBytes);
-const storedShape = z.object({ current: keyShape, former: z.array(keyShape), next: z.array(keyShape) });
+export const storedShape = z.object({
+  current: keyShape,
+  former: z.array(keyShape),
+  next: z.array(keyShape),
+});
 
 export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataDir));
 

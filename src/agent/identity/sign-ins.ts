@@ -17,7 +17,7 @@ const sessionLifeMs = 30 * dayMs;
 const perUserMax = 10;
 
 /** `owner` is from {@link ownerOf}. A code's `untilMs` is on the monotonic clock, and a session's on the wall clock. */
-const secretShape = z.object({ digest: z.string(), owner: z.string(), untilMs: z.number() });
+export const secretShape = z.object({ digest: z.string(), owner: z.string(), untilMs: z.number() });
 type Secret = z.infer<typeof secretShape>;
 
 const digestOf = (text: string) => hash('sha256', text);

@@ -20,7 +20,7 @@ import {
 /** Records which machine the disk belongs to. */
 const recordFile = '/var/lib/clusteros/machine.json';
 /** `machine` is a hash of the hardware's serial number (`machineIdentity`). */
-const recordShape = z.object({ machine: z.string() });
+export const recordShape = z.object({ machine: z.string() });
 
 /**
  * Node-specific file names, by folder. Once these files have been moved aside, `first-boot` creates new SSH host keys, and each

@@ -4,7 +4,7 @@ import { type DataFolder, sourceOf } from '../../model/data.ts';
 
 const common = { name: z.string().regex(/^\w[\w.-]*$/), readOnly: z.boolean() };
 /** The name of a member is left out, because renaming it must not disturb a job. Each change of a member's folder gives it a new port. */
-const definitionShape = z.discriminatedUnion('kind', [
+export const definitionShape = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('nas'), ...common, source: z.string() }),
   z.object({ kind: z.enum(['own', 'member']), ...common, port: z.int(), path: z.string() }),
 ]);

@@ -9,7 +9,7 @@ import { muteServer, runFolder, stopServer, unmuteServer } from '../../integrati
 import type { Copy } from '../../model/state/storage.ts';
 
 const text = z.string();
-const note = z.object({
+export const noteShape = z.object({
   folder: text,
   link: z.object({ ownIp: text, peerIp: text, pair: text, isSynchronous: z.boolean() }).optional(),
   /** Whether each write to the image is durable when it completes. */
@@ -24,7 +24,7 @@ const note = z.object({
   /** Set once losing the peer may no longer suspend the device. That connection must end before the standby can be current again. */
   isUnfenced: z.boolean().optional(),
 });
-export type Note = z.infer<typeof note>;
+export type Note = z.infer<typeof noteShape>;
 
 export const resourcesOf = (host: Host) => [new Resource(host, 0), new Resource(host, 1)] as const;
 
@@ -45,7 +45,7 @@ export class Resource {
   /** Undefined if the resource is free. */
   async note(): Promise<Note | undefined> {
     const saved = await textOf(this.#host, this.#file);
-    return saved === undefined ? undefined : note.parse(JSON.parse(saved));
+    return saved === undefined ? undefined : noteShape.parse(JSON.parse(saved));
   }
 
   async attach(image: Image): Promise<void> {

@@ -60,7 +60,7 @@ async function mountOnThemselves(host: Host, folders: readonly string[]): Promis
 }
 
 const folderOf = (name: string) => `${scratchFolder}/${name}`;
-const createdShape = z.record(z.string(), z.string());
+export const createdShape = z.record(z.string(), z.string());
 
 export class ScratchFolders {
   /** Has the identity of each folder that ClusterOS has created, by name. No other is ever cleaned. */

@@ -28,7 +28,7 @@ export function speakerIn(view: ClusterView, leader: string): string | undefined
 }
 
 /** Changes to the announced problems, by key. Null stands for one that has ended. The other side of a partition may make changes too. */
-const changesShape = z.record(z.string(), z.string().nullable());
+export const changesShape = z.record(z.string(), z.string().nullable());
 type Changes = Readonly<z.infer<typeof changesShape>>;
 
 function announcedIn(view: ClusterView, changes: Changes): Announced {

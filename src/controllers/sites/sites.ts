@@ -42,7 +42,7 @@ export function sitesController({ dataDir, isOnLoopback }: Pick<Context, 'dataDi
 /** All members on a loopback address are on one machine. */
 const noDistances: RoleGroup = { name: 'distance', pass: async () => [readyReport(service, 'distance')] };
 
-const savedShape = z.object({ near: z.hex().max(32).exactOptional() });
+export const savedShape = z.object({ near: z.hex().max(32).exactOptional() });
 type Saved = z.infer<typeof savedShape>;
 
 /** A damaged file is like none: the member measures again. */

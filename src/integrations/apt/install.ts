@@ -72,7 +72,7 @@ export async function planInstall(
 }
 
 /** `listed`: the packages that ClusterOS installed because they were on the list. `all`: these, and what apt installed with them. */
-const ownedShape = z.object({ listed: z.array(z.string()), all: z.array(z.string()) });
+export const ownedShape = z.object({ listed: z.array(z.string()), all: z.array(z.string()) });
 type Owned = z.infer<typeof ownedShape>;
 
 export class Installer {

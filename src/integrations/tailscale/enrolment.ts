@@ -7,9 +7,9 @@ import type { Host } from '../../host/host.ts';
 
 export const enrolmentFile = '/var/lib/clusteros/tailnet.json';
 
-const shape = z.object({ machine: z.string(), stableId: z.string() });
+export const enrolmentShape = z.object({ machine: z.string(), stableId: z.string() });
 /** The record that is written when this machine signs in. */
-export type Enrolment = z.infer<typeof shape>;
+export type Enrolment = z.infer<typeof enrolmentShape>;
 
 /** Files that expose the serial number from the firmware or device tree. The first usable number identifies the machine. */
 const serialFiles = [
@@ -42,7 +42,7 @@ export async function readEnrolment(
 ): Promise<Enrolment | undefined> {
   try {
     const bytes = await host.readFile(file);
-    return bytes && shape.parse(JSON.parse(new TextDecoder().decode(bytes)));
+    return bytes && enrolmentShape.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
     return undefined;
   }

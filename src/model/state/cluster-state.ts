@@ -213,7 +213,7 @@ const drain = z.object({
 });
 
 /** Must accept every state that valid commands can produce. Otherwise, a node could not load its own snapshot. */
-const stateShape = z.object({
+export const stateShape = z.object({
   clusterVersion: count,
   clusterId: text,
   clusterName: text,

@@ -27,7 +27,7 @@ export type RecordedEvent = z.infer<typeof recordedEvent>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
 
 /** The schema of each command. */
-const commands = {
+export const commands = {
   found: z.object({ clusterId: text, clusterName: text, founder: text }),
   /**
    * `replaces`: the ID that this machine had before it was reinstalled. The old node is removed, and the new node takes its name.

@@ -11,13 +11,15 @@ export const texts = z.array(text).readonly();
  * because entries and snapshots are stored as they arrived, with the fields that only newer agents know.
  */
 export function table<Value extends z.ZodType>(value: Value) {
-  return z.custom<Readonly<Record<string, z.infer<Value>>>>(
-    given => isObject(given) && Object.values(given).every(each => value.safeParse(each).success),
-  );
+  const checkProto = (given: unknown, context: z.RefinementCtx) => {
+    const own = Object.getOwnPropertyDescriptor(Object(given), '__proto__');
+    if (own && !value.safeParse(own.value).success) context.addIssue('invalid value for __proto__');
+    return given;
+  };
+  return z.preprocess(checkProto, z.record(text, value)) as z.ZodType<
+    Readonly<Record<string, z.infer<Value>>>
+  >;
 }
-
-const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** True if parsed JSON is nested so deeply that a recursive function could overflow the stack on it. */
 export function isTooDeep(value: unknown, levels = nestingMax): boolean {

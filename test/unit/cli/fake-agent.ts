@@ -73,7 +73,8 @@ export async function fakeAgent(replies: Replies, folder?: string): Promise<Fake
   const unary =
     (name: string): handleUnaryCall<Request, unknown> =>
     ({ request }, answer) => {
-      if (name === 'getHealth') return void health().then(reply => answer(null, reply), answer);
+      if (name === 'getHealth' && !replies.getHealth)
+        return void health().then(reply => answer(null, reply), answer);
       const reply = replyTo(name, request);
       if (reply instanceof Error) answer(reply);
       else if (reply !== undefined) answer(null, reply);

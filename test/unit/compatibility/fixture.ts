@@ -3,6 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../harness/free-port.ts';
 
+export const root = join(import.meta.dirname, '../../..');
+export const buf = join(root, 'node_modules/.bin/buf');
 export const fixtures = join(import.meta.dirname, 'fixtures');
 
 /** Writes the keys to `folder`, and returns the flags for an agent that uses it. */

@@ -29,7 +29,7 @@ const groupsShape = z.object({
 const resourcesShape = z.object({
   resources: z.array(z.object({ name: z.string(), kind: z.string(), verbs: z.array(z.string()) })),
 });
-const manifestShape = z.looseObject({
+export const manifestShape = z.looseObject({
   apiVersion: z.string(),
   kind: z.string(),
   metadata: z.looseObject({ name: z.string(), namespace: z.string().exactOptional() }),

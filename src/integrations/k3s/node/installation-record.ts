@@ -7,7 +7,7 @@ import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 
-const shape = z.object({
+export const installationShape = z.object({
   /** ID of the ClusterOS cluster. */
   clusterId: z.string(),
   kind: z.enum(['server', 'agent']),
@@ -18,14 +18,14 @@ const shape = z.object({
   /** ID of the last recovery operation that this server completed. */
   recovered: z.int().optional(),
 });
-export type Installation = z.infer<typeof shape>;
+export type Installation = z.infer<typeof installationShape>;
 
 /** @throws ServiceError when the file is damaged */
 export async function readInstallation(host: Host, file: string): Promise<Installation | undefined> {
   const bytes = await host.readFile(file);
   if (bytes === undefined) return undefined;
   try {
-    return shape.parse(JSON.parse(new TextDecoder().decode(bytes)));
+    return installationShape.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
     throw new ServiceError(newProblem('mark-damaged', { file }), { isPermanent: true });
   }

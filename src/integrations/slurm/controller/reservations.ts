@@ -26,7 +26,7 @@ import {
 } from './reservation-list.ts';
 
 /** A reservation as it was, until it has all its nodes again. Standbys copy these records with the queue. */
-const keptShape = z.object({
+export const keptShape = z.object({
   reservation: reservationShape,
   /** The member ID of each of its nodes, or the name of a node that is no member. */
   members: z.array(z.string()),

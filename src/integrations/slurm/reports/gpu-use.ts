@@ -11,7 +11,7 @@ import { gpuUsage } from '../worker/gpu-usage.ts';
 /** As often as SLURM measures cores and memory. */
 const intervalMs = 10_000;
 const jobsMax = 1000;
-const fileShape = z.array(z.tuple([z.string(), gpuUseShape]));
+export const fileShape = z.array(z.tuple([z.string(), gpuUseShape]));
 
 export class GpuUses implements RoleGroup {
   readonly name = 'gpu-use';
