@@ -2,7 +2,7 @@
 import { z } from 'zod';
 
 import type { Command } from '../model/state/command.ts';
-import { commandFrom } from '../model/state/command.ts';
+import { commandFrom, migratedCommand } from '../model/state/command.ts';
 import type { Session } from '../model/state/sessions.ts';
 import { count, isTooDeep, text, texts } from '../model/state/shapes.ts';
 import type { Configuration } from './quorum.ts';
@@ -43,8 +43,10 @@ export function payloadFrom(value: unknown): Payload | { readonly refused: strin
     return isValid ? (value as Payload) : { refused: 'the configuration is malformed' };
   }
   if (kind !== 'command') return { refused: 'unknown entry type' };
-  const read = commandFrom(command);
+  const given = commandFrom(command);
+  const read = 'refused' in given ? (migratedCommand(command) ?? given) : given;
   if ('refused' in read) return read;
   const isValid = sessionShape.optional().safeParse(session).success;
-  return isValid ? (value as Payload) : { refused: `the command ${read.kind} is malformed` };
+  if (!isValid) return { refused: `the command ${read.kind} is malformed` };
+  return { ...(value as object), kind, command: read };
 }

@@ -1,15 +1,17 @@
 // Stores the term, the vote and the log in a separate LevelDB database. Saves are atomic and survive a power cut once `save` has resolved.
 // A damaged log is never repaired, and a missing log is never treated as an empty one.
+
 import { existsSync } from 'node:fs';
 import { open, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Level } from 'level';
+import { UnknownFormat } from '../model/stored.ts';
 import type { Entry } from './entry.ts';
 import { payloadFrom } from './entry.ts';
 import type { Save } from './messages.ts';
 import { noBase } from './raft-log.ts';
 import { nothingSaved, type Saved } from './replica.ts';
-import { NewerFormat, type Snapshot, snapshotContent } from './snapshot.ts';
+import { type Snapshot, snapshotContent } from './snapshot.ts';
 import { checksumOf } from './snapshot-transfer.ts';
 
 /** Durable storage for the Raft state. The simulator uses an in-memory fake. */
@@ -75,9 +77,9 @@ export async function openLogStore(folder: string): Promise<LogStore> {
         extent = { base: saved.base, lastIndex: saved.base.index + saved.entries.length };
         return saved;
       } catch (error) {
-        if (error instanceof NewerFormat)
+        if (error instanceof UnknownFormat)
           throw new LogStoreError(
-            `another version of ClusterOS wrote the log in ${folder}, and this one cannot read it (${error.message}): install that version again`,
+            `another version of ClusterOS wrote the log in ${folder}, and this one cannot read it (${error.message}): keep the data folder, and install that version again`,
           );
         throw new LogStoreError(
           `the log in ${folder} is damaged (${error instanceof Error ? error.message : error}): ${fix}`,
@@ -154,7 +156,7 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
     const raw = unsealed(value) as Entry;
     const payload = payloadFrom(raw.payload);
     // The checksum is correct, so an entry that cannot be parsed must have been written by another version of ClusterOS.
-    if ('refused' in payload) throw new NewerFormat(`${key}: ${payload.refused}`);
+    if ('refused' in payload) throw new UnknownFormat(`${key}: ${payload.refused}`);
     const due = base.index + entries.length + 1;
     if (raw.index !== due || key !== entryKey(raw.index)) throw new Error(`entry ${due} is missing`);
     entries.push({ index: raw.index, term: raw.term, payload });
@@ -168,7 +170,7 @@ async function loadSnapshot(db: Level<string, string>): Promise<Snapshot | undef
   const line = await db.get(snapshotKey);
   if (line === undefined) return undefined;
   const snapshot = unsealed(line) as Snapshot;
-  // Throws if the snapshot is from a newer version of ClusterOS.
+  // Throws if the snapshot is from another version of ClusterOS.
   snapshotContent(snapshot.text);
   return snapshot;
 }

@@ -2,8 +2,9 @@
 // produce the same snapshot on every node.
 
 import { nestingMax } from '../model/limits.ts';
-import { type ClusterState, isClusterState } from '../model/state/cluster-state.ts';
+import { type ClusterState, stateFrom } from '../model/state/cluster-state.ts';
 import { isTooDeep } from '../model/state/shapes.ts';
+import { UnknownFormat } from '../model/stored.ts';
 import { configurationFrom } from './entry.ts';
 import type { Configuration } from './quorum.ts';
 
@@ -19,7 +20,7 @@ export interface Snapshot {
  * An agent cannot catch up from a snapshot with a higher number, so a new field must be optional and must not change this number
  * (docs/compatibility.md).
  */
-const snapshotVersion = 8;
+export const snapshotVersion = 8;
 
 export interface SnapshotContent {
   readonly configuration: Configuration;
@@ -30,24 +31,16 @@ export function snapshotText({ configuration, state }: SnapshotContent): string 
   return JSON.stringify({ version: snapshotVersion, configuration, state });
 }
 
-/** Thrown when stored data is intact but was written by a newer version of ClusterOS. */
-export class NewerFormat extends Error {
-  override readonly name = 'NewerFormat';
-}
-
-/** Parses a snapshot. @throws Error if the snapshot is malformed or from a newer version of ClusterOS */
+/** Parses a snapshot whose checksum is correct. @throws UnknownFormat if this version cannot read it */
 export function snapshotContent(text: string): SnapshotContent {
   const { version, configuration, state } = JSON.parse(text) ?? {};
-  if (typeof version !== 'number' || version < snapshotVersion)
-    throw new Error('the snapshot version is missing, or from before ClusterOS 0.3.0');
-  if (version > snapshotVersion)
-    throw new NewerFormat(
-      `the snapshot has version ${version}, but this agent supports only versions up to ${snapshotVersion}`,
+  if (version !== snapshotVersion)
+    throw new UnknownFormat(
+      `the snapshot has version ${version}, but this agent reads version ${snapshotVersion}`,
     );
   const known = configurationFrom(configuration);
-  if (!known) throw new Error('the snapshot does not contain a valid Raft configuration');
-
-  if (isTooDeep(state, 2 * nestingMax) || !isClusterState(state))
-    throw new Error('the snapshot does not contain a valid cluster state');
-  return { configuration: known, state };
+  if (!known) throw new UnknownFormat('the snapshot has an unknown form of Raft configuration');
+  const read = isTooDeep(state, 2 * nestingMax) ? undefined : stateFrom(state);
+  if (!read) throw new UnknownFormat('the snapshot has an unknown form of cluster state');
+  return { configuration: known, state: read };
 }

@@ -89,10 +89,3 @@ export function withoutUnknown(shape: z.ZodType, saved: unknown): unknown {
   }
   return copy;
 }
-
-/** Returns the settings, or undefined if they were rejected. */
-export function readable<Settings extends object>(
-  read: Settings | { readonly refused: string },
-): Settings | undefined {
-  return 'refused' in read ? undefined : read;
-}

@@ -1,6 +1,7 @@
 // Persists fencing tokens on this machine. The agent saves a role assignment's token before acting on the assignment, and rejects
 // assignments with smaller tokens. Otherwise, a leader that had been paused, or an agent that was restored from a backup, could reinstate
 // an outdated assignment.
+
 import { z } from 'zod';
 import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
@@ -8,6 +9,7 @@ import { SerialQueue } from '../host/serial.ts';
 import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Assignment } from '../model/state/cluster-state.ts';
+import { parseStored } from '../model/stored.ts';
 
 /** The highest token of each role, by `SERVICE/ROLE`. */
 export const tokensShape = z.record(z.string(), z.int());
@@ -47,9 +49,5 @@ async function admitNext(host: Host, file: string, { service, role, token }: Ass
 
 async function read(host: Host, file: string): Promise<Readonly<Record<string, number>>> {
   const text = (await textOf(host, file)) ?? '{}';
-  try {
-    return tokensShape.parse(JSON.parse(text));
-  } catch {
-    throw new ServiceError(newProblem('fencing-damaged', { file }), { isPermanent: true });
-  }
+  return parseStored(tokensShape, text, file, newProblem('fencing-damaged', { file }));
 }

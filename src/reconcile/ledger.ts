@@ -1,10 +1,12 @@
 // Hands cores, memory and GPUs from one scheduler to the other, so that both never offer them at once. A scheduler claims its share before it
 // offers it, and releases the rest only after it was seen not to use it. The claims are on disk, because jobs and pods outlive the agent.
+
 import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { SerialQueue } from '../host/serial.ts';
 import { noShare, type Share, shareShape, sharesOf, unionOf } from '../model/division.ts';
-import { problemText } from '../model/problems/catalogue.ts';
+import { newProblem } from '../model/problems/catalogue.ts';
+import { parseStored } from '../model/stored.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 
 type Side = 'jobs' | 'pods';
@@ -54,11 +56,9 @@ export class Ledger {
   }
 
   async #read(host: Host, side: Side): Promise<Share> {
-    const text = await textOf(host, this.#fileOf(side));
-    try {
-      return text === undefined ? noShare : shareShape.parse(JSON.parse(text));
-    } catch {
-      throw new Error(problemText('ledger-damaged', { file: this.#fileOf(side) }));
-    }
+    const file = this.#fileOf(side);
+    const text = await textOf(host, file);
+    if (text === undefined) return noShare;
+    return parseStored(shareShape, text, file, newProblem('ledger-damaged', { file }));
   }
 }

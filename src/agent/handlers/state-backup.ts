@@ -1,7 +1,8 @@
 // Backs up and restores the cluster state. A backup is human-readable JSON with a checksum. Secrets remain encrypted.
 
 import { z } from 'zod';
-import { snapshotText } from '../../election/snapshot.ts';
+import { version as release } from '../../api/version.ts';
+import { snapshotText, snapshotVersion } from '../../election/snapshot.ts';
 import { checksumOf } from '../../election/snapshot-transfer.ts';
 import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
 import { configVersion, sections } from '../../model/config.ts';
@@ -14,8 +15,9 @@ import {
 } from '../../model/home.ts';
 import { nestingMax } from '../../model/limits.ts';
 import { settingsIn as packagesIn } from '../../model/packages.ts';
-import type { ClusterState } from '../../model/state/cluster-state.ts';
-import { count, isTooDeep, settings, table, text } from '../../model/state/shapes.ts';
+import { ifReadable } from '../../model/section.ts';
+import { type ClusterState, clusterVersionMax } from '../../model/state/cluster-state.ts';
+import { count, isTooDeep, settings, table, text, texts } from '../../model/state/shapes.ts';
 import type { Sealer } from '../identity/sealing.ts';
 import { refusalTexts } from '../request/decide.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
@@ -38,7 +40,7 @@ export function backupText({ atMs, index, state }: StateBackup): string {
   const decided = snapshotText({ configuration: emptyConfiguration, state });
   const checksum = checksumOf(Buffer.from(decided));
   const { clusterId, clusterName } = state;
-  return `${JSON.stringify({ format, sharedFolder, clusterId, clusterName, index, atMs, checksum, decided: JSON.parse(decided) }, null, 2)}\n`;
+  return `${JSON.stringify({ format, release, sharedFolder, clusterId, clusterName, index, atMs, checksum, decided: JSON.parse(decided) }, null, 2)}\n`;
 }
 
 /** A backup of this member's state, without the history, which no restore uses. Needs no quorum. */
@@ -57,6 +59,30 @@ export const restorable = z.object({
   voting: z.object({ wanted: count, overrides: table(z.enum(['always', 'never'])) }),
 });
 
+/** Every later format must keep these two fields. `release` has written the backup, and is absent before 0.4.0. */
+const formatShape = z.object({
+  release: z.string().max(64).optional(),
+  decided: z.object({ version: count }),
+});
+const withLaterCommands = z.object({
+  decided: z.object({
+    // Earlier snapshots count their cluster versions in another way.
+    version: z.literal(snapshotVersion),
+    state: z.object({ clusterVersion: count.gt(clusterVersionMax) }),
+  }),
+});
+
+/** @throws Error if only a later release can restore the backup */
+function refuseLaterFormat(backup: unknown): void {
+  const { data } = formatShape.safeParse(backup);
+  if (!data) throw new Error('it is incomplete');
+  const isLater = data.decided.version > snapshotVersion || withLaterCommands.safeParse(backup).success;
+  if (!isLater) return;
+  const { release: writer = release } = data;
+  const needed = writer === release ? `a release after ${release}` : `release ${writer} or later`;
+  throw new Error(`it has a newer format, and needs ${needed}: run "clusterctl upgrade" first`);
+}
+
 /** Decodes a backup. @throws Error with the reason if the backup is invalid */
 export function backupFrom(json: string): z.infer<typeof restorable> {
   let value: {
@@ -72,7 +98,9 @@ export function backupFrom(json: string): z.infer<typeof restorable> {
   }
   if (value?.format !== format || isTooDeep(value, 3 * nestingMax))
     throw new Error(`it is not a ${format} file`);
-  if (checksumOf(Buffer.from(JSON.stringify(value.decided) ?? '')) !== value.checksum)
+  // This comes first, because a later format may have another kind of checksum.
+  refuseLaterFormat(value);
+  if (checksumOf(Buffer.from(JSON.stringify(value.decided))) !== value.checksum)
     throw new Error('its checksum does not match; the file has been modified or corrupted');
   const { data } = restorable.safeParse(value.decided?.state);
   if (!data) throw new Error('it is incomplete');
@@ -81,7 +109,7 @@ export function backupFrom(json: string): z.infer<typeof restorable> {
 
 /** Until 0.3.0, the shared storage was mounted at /home. Its homes are now below /cluster. */
 function withMovedHomes(backup: Restorable): Restorable {
-  const { storage = 'none' } = homeSettingsIn(backup) ?? {};
+  const { storage } = homeSettingsIn(backup);
   const { users: section } = backup.settings;
   const { data: users } = z.array(z.looseObject({ home: text })).safeParse(section?.settings.users);
   if (storage === 'none' || !section || !users) return backup;
@@ -98,7 +126,9 @@ function withMovedHomes(backup: Restorable): Restorable {
 export async function inheritBackups(admin: AdminContext, cluster: string, json: string): Promise<void> {
   const { state } = admin.agent;
   const present = backupSettingsIn(state);
-  const all = [...present.restoredFrom, cluster, ...backupSettingsIn(backupFrom(json)).restoredFrom];
+  // A new cluster takes nothing else from this section, so its old repository need not be valid.
+  const { data: earlier = [] } = texts.safeParse(backupFrom(json).settings.backup?.settings.restoredFrom);
+  const all = [...present.restoredFrom, cluster, ...earlier];
   const command = {
     kind: 'configure',
     from: { backup: state.settings.backup?.version ?? 0 },
@@ -185,7 +215,7 @@ async function planRestore(
   const wanted = Object.fromEntries(restored.map(each => [each, kept.settings[each]?.settings]));
   // The restore of a cluster installs the storage first.
   const packages = [
-    ...packagesForAll(packagesIn(kept) ?? { packages: [] }),
+    ...packagesForAll(ifReadable(() => packagesIn(kept)) ?? { packages: [] }),
     ...(isNewCluster ? storagePackages : []),
   ];
   const plan = await planSections(admin, admin.agent.view(), wanted, {
@@ -196,6 +226,7 @@ async function planRestore(
   const users = plan.refusals.find(({ section }) => section === 'users');
   if (isNewCluster && users) throw new Error(users.refused);
   const absent = differing.filter(each => !kept.settings[each] && !isNewCluster && each !== 'members');
+  const unknown = Object.keys(kept.settings).filter(name => !sections.some(each => each === name));
   return {
     command: { ...plan.command, secrets: { ...plan.command.secrets, ...secrets }, voting: kept.voting },
     changes: [
@@ -207,9 +238,12 @@ async function planRestore(
       ...plan.disruptions.map(each => `this will ${each}`),
       ...absent.map(each => `${each} settings: not restored because the backup has none`),
     ],
-    skipped: plan.refusals.map(
-      ({ section, refused, path = [] }) => `${[section, ...path].join('.')}: not restored: ${refused}`,
-    ),
+    skipped: [
+      ...plan.refusals.map(
+        ({ section, refused, path = [] }) => `${[section, ...path].join('.')}: not restored: ${refused}`,
+      ),
+      ...unknown.map(section => `${section}: not restored: only a later release knows these settings`),
+    ],
   };
 }
 

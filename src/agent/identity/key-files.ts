@@ -1,9 +1,14 @@
 // Reads and writes the cluster key files. The file that the operator provides contains one key, and other tools can read or change that
 // file. A second file in the data folder contains all of this node's keys, so that the node can rejoin its cluster after a key rotation.
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { readJson, writeDurably } from '../storage/durable-file.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { parseStored } from '../../model/stored.ts';
+import { StartError } from '../start-error.ts';
+import { readIfThere, writeDurably } from '../storage/durable-file.ts';
 import { clusterKeyBytes, readClusterKey } from './cluster-key.ts';
 import { type KeysOptions, keyIdOf, type StoredKeys } from './cluster-keys.ts';
 
@@ -20,6 +25,17 @@ export const storedShape = z.object({
 });
 
 export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataDir));
+
+/** @throws StartError */
+async function readOwnKeys(file: string): Promise<z.infer<typeof storedShape> | undefined> {
+  const text = await readIfThere(file);
+  if (text === undefined) return undefined;
+  try {
+    return parseStored(storedShape, text, file, newProblem('keys-damaged', { file }));
+  } catch (error) {
+    throw new StartError(messageOf(error));
+  }
+}
 
 /**
  * Loads this node's keys. A key or ticket in `path` takes precedence if this node has never used it, because an operator must have put it
@@ -43,7 +59,7 @@ export async function openKeyFiles(
     // Do not update the operator's file while keys are pending, because the current key has not changed yet.
     if (next.length === 0) await copy(current);
   };
-  const stored = await readJson(own, storedShape, 'start the agent again');
+  const stored = await readOwnKeys(own);
   if (!stored) {
     const { key, isTicket } = await readClusterKey(path);
     return { current: key, isTicket, save };

@@ -1,7 +1,6 @@
 // Atomically writes small files in the data folder. After a crash, each file contains either the old or the new content, never a mix.
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { z } from 'zod';
 import { StartError } from '../start-error.ts';
 
 /**
@@ -33,23 +32,5 @@ export async function readIfThere(path: string): Promise<string | undefined> {
     throw new StartError(
       `cannot read ${path} (${(error as Error).message}): start the agent as the owner of its data folder`,
     );
-  }
-}
-
-/**
- * Reads JSON from `path`. Returns undefined if the file does not exist.
- * @param fix what to do after deleting a damaged file
- * @throws StartError if the file is damaged
- */
-export async function readJson<Shape extends z.ZodType>(
-  path: string,
-  shape: Shape,
-  fix: string,
-): Promise<z.infer<Shape> | undefined> {
-  const text = await readIfThere(path);
-  try {
-    return text === undefined ? undefined : shape.parse(JSON.parse(text));
-  } catch {
-    throw new StartError(`${path} is damaged: delete it, and ${fix}`);
   }
 }

@@ -14,7 +14,7 @@ export async function checkFormat(dataDir: string): Promise<void> {
   const found = (await readIfThere(fileIn(dataDir)))?.trim() ?? 'none';
   if (found === format) return;
   throw usageError(
-    `the data folder ${dataDir} has format ${found.slice(0, 20)}, but this agent reads only format ${format}. Nothing was changed: install the version of ClusterOS that wrote it, or move the folder aside and restore a backup`,
+    `the data folder ${dataDir} has format ${found.slice(0, 20)}, but this agent reads only format ${format}. Nothing was changed: install the version of ClusterOS that wrote it`,
   );
 }
 

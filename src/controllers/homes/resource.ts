@@ -9,9 +9,10 @@ import { muteServer, runFolder, stopServer, unmuteServer } from '../../integrati
 import type { Copy } from '../../model/state/storage.ts';
 
 const text = z.string();
+const link = z.object({ ownIp: text, peerIp: text, pair: text, isSynchronous: z.boolean() });
 export const noteShape = z.object({
   folder: text,
-  link: z.object({ ownIp: text, peerIp: text, pair: text, isSynchronous: z.boolean() }).optional(),
+  link: link.optional(),
   /** Whether each write to the image is durable when it completes. */
   isSynchronous: z.boolean().optional(),
   /** The last stamp that was committed since the copy was attached, and the wall-clock time of that. */
@@ -25,6 +26,16 @@ export const noteShape = z.object({
   isUnfenced: z.boolean().optional(),
 });
 export type Note = z.infer<typeof noteShape>;
+
+/** Before 0.3.0. Its comparison begins again, and its disk gets flushes until it is attached again. */
+export const formerNoteShape = noteShape
+  .extend({ link: link.omit({ isSynchronous: true }).optional(), isComparing: z.boolean().optional() })
+  .transform(
+    ({ link, isComparing: _, ...note }): Note => ({
+      ...note,
+      link: link && { ...link, isSynchronous: false },
+    }),
+  );
 
 export const resourcesOf = (host: Host) => [new Resource(host, 0), new Resource(host, 1)] as const;
 
@@ -46,6 +57,15 @@ export class Resource {
   async note(): Promise<Note | undefined> {
     const saved = await textOf(this.#host, this.#file);
     return saved === undefined ? undefined : noteShape.parse(JSON.parse(saved));
+  }
+
+  /** Takes over a device that an agent from before 0.3.0 has attached. It may be serving, so it must not be closed. */
+  async migrate(): Promise<void> {
+    const formerFile = `${runFolder}/slot-${this.number}.json`;
+    const saved = await textOf(this.#host, formerFile);
+    if (saved === undefined) return;
+    await this.#save(formerNoteShape.parse(JSON.parse(saved)));
+    await this.#host.removeFile(formerFile);
   }
 
   async attach(image: Image): Promise<void> {

@@ -1,4 +1,5 @@
 // Makes the packages of this machine match the cluster's list.
+
 import { z } from 'zod';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
@@ -6,6 +7,7 @@ import { systemOf } from '../../host/os-release.ts';
 import { newProblem, problemText } from '../../model/problems/catalogue.ts';
 import { accountingPackages, localNames } from '../../model/releases.ts';
 import { messageOf, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import { parseStored } from '../../model/stored.ts';
 import {
   aptGet,
   type Change,
@@ -220,12 +222,10 @@ export class Installer {
   }
 
   async #owned(): Promise<Owned> {
-    const text = await textOf(this.#host, this.#ownedFile);
-    try {
-      return text === undefined ? { listed: [], all: [] } : ownedShape.parse(JSON.parse(text));
-    } catch {
-      throw new Error(problemText('package-record-damaged', { file: this.#ownedFile }));
-    }
+    const file = this.#ownedFile;
+    const text = await textOf(this.#host, file);
+    if (text === undefined) return { listed: [], all: [] };
+    return parseStored(ownedShape, text, file, newProblem('package-record-damaged', { file }));
   }
 
   #save({ listed, all }: Owned): Promise<void> {

@@ -56,8 +56,19 @@ export const roles = {
   },
   'settings-unreadable': {
     severity: 'error',
-    text: 'the {what} were written by a newer version of ClusterOS',
-    fix: 'upgrade ClusterOS on this machine',
+    text: 'this version of ClusterOS cannot read the {what} settings ({why}), and has stopped all work that depends on them',
+    fix: 'install the release that has saved them, or a later one, with "apt-get install clusteros" on that machine',
+    subject: '{what}',
+  },
+  'format-unknown': {
+    severity: 'error',
+    text: '{file} has a format that this version of ClusterOS does not know',
+    fix: 'keep the file, and install the release that has written it, or a later one',
+  },
+  'keys-damaged': {
+    severity: 'refusal',
+    text: '{file} is damaged',
+    fix: 'delete it, and start the agent again',
   },
   'cannot-check': {
     severity: 'warning',

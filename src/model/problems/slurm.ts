@@ -209,11 +209,6 @@ export const slurm = {
   },
   'recovery-failed': { severity: 'error', text: 'cannot recover the jobs of the last failover: {cause}' },
   'jobs-not-resubmitted': { severity: 'notice', text: '{cause}' },
-  'slurm-settings-unreadable': {
-    severity: 'progress',
-    text: 'cannot read the SLURM settings in log entry {version} ({why})',
-    fix: 'upgrade ClusterOS on this machine, or apply the settings again',
-  },
   'limits-off': {
     severity: 'warning',
     text: 'the limits of users have no effect, because accounting is off',

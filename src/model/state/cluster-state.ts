@@ -1,10 +1,11 @@
 // The replicated cluster state: the result of all commands in the Raft log. It is immutable, so `applyCommand` returns a new state.
-import { z } from 'zod';
 
+import { z } from 'zod';
 import { votersWanted } from '../limits.ts';
 import type { Operation } from '../operations.ts';
 import { operationShape } from '../operations.ts';
 import type { ServiceRecord } from './command.ts';
+import { formerStorage } from './migrations.ts';
 import type { Sessions } from './sessions.ts';
 import {
   count,
@@ -242,10 +243,17 @@ export const stateShape = z.object({
   history: z.array(recordedEvent.extend({ by: text })),
 }) satisfies z.ZodType<ClusterState>;
 
-/** Checks every field of a state from a snapshot or a backup. */
+/** A state that needs a migration. */
+export const formerStateShape = stateShape.extend({ storage: formerStorage.exactOptional() });
+
+/** Checks every field of a state, and keeps those that only newer agents know. */
 export function isClusterState(value: unknown): value is ClusterState {
   return stateShape.safeParse(value).success;
 }
+
+/** Returns the state of a snapshot in the present form; undefined if this version does not know its format. */
+export const stateFrom = (value: unknown): ClusterState | undefined =>
+  isClusterState(value) ? value : formerStateShape.safeParse(value).data;
 
 /** An operator's override, which forces a node to be a voter or a non-voter. */
 export type VoterOverride = 'always' | 'never';

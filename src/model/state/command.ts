@@ -1,8 +1,9 @@
 // Defines the Raft log commands and parses them from disk and from peers. Rejects unknown commands.
-import { z } from 'zod';
 
+import { z } from 'zod';
 import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, serviceRecordsMax } from '../limits.ts';
 import { hasSpecOf, operationKind, outcome, spec, step } from '../operations.ts';
+import { formerCommands } from './migrations.ts';
 import {
   count,
   drainPhase,
@@ -148,6 +149,15 @@ export function commandFrom(value: unknown): Command | { readonly refused: strin
     return { refused: `unknown command ${typeof name === 'string' ? name.slice(0, 32) : typeof name}` };
   const isValid = commands[name as Command['kind']].safeParse(value).success;
   return isValid ? (value as Command) : { refused: `the command ${name} is malformed` };
+}
+
+/** Converts a command in the log from the form of an earlier build; undefined if it has no such form. */
+export function migratedCommand(value: unknown): Command | undefined {
+  for (const [kind, shape] of Object.entries(formerCommands)) {
+    const { data } = shape.extend({ kind: z.literal(kind) }).safeParse(value);
+    if (data) return data as Command;
+  }
+  return undefined;
 }
 
 /** Commands that the leader accepts from operators and other members. The leader creates all other commands itself. */

@@ -7,7 +7,7 @@ import { count, text } from './shapes.ts';
 const place = z.object({ node: text, disk: text.regex(/^[0-9a-f-]*$/) });
 export type Place = z.infer<typeof place>;
 
-const copy = place.extend({
+export const copyShape = place.extend({
   /** The log index that placed the copy. */
   id: count,
   /** Which of a member's two DRBD devices has the copy. The two copies differ in this, so that one member can have both during a move. */
@@ -19,7 +19,7 @@ const copy = place.extend({
   /** Whether it has been current, or takes over the image of a copy that has. A resync then sends little. */
   hasFiles: z.boolean(),
 });
-export type Copy = z.infer<typeof copy>;
+export type Copy = z.infer<typeof copyShape>;
 
 /** `lossy`: xfs_repair has removed or moved files, or has zeroed the log. */
 const repairOutcome = z.enum(['repaired', 'lossy', 'failed']);
@@ -32,7 +32,7 @@ const repair = z.object({
 });
 
 const volumeName = text.regex(/^[\w-]+$/);
-const volume = z.object({
+export const volumeShape = z.object({
   /** Tells the copies from those of other clusters and of earlier volumes. */
   name: volumeName,
   /** The space that each copy must reserve. It never falls. */
@@ -40,16 +40,16 @@ const volume = z.object({
   /** True until the first server has its empty file system. Only until then may a server create its copy. */
   isNew: z.boolean(),
   /** This copy has every confirmed write. */
-  server: copy,
-  standby: copy.optional(),
+  server: copyShape,
+  standby: copyShape.optional(),
   /** Whether the standby has every confirmed write too. */
   isStandbyCurrent: z.boolean(),
   /** Set while the standby stays disconnected, because it has the files from before a repair. */
   isStandbyHeld: z.boolean(),
   /** Former standbys, which keep their files until a new one is current. */
-  replaced: z.array(copy).readonly(),
+  replaced: z.array(copyShape).readonly(),
   /** Copies that may have writes which the server lacks. Nothing overwrites or deletes them. */
-  kept: z.array(copy).readonly(),
+  kept: z.array(copyShape).readonly(),
   /** The wall-clock time at which the copies were last compared; 0 if somebody has asked for that. */
   comparedAtMs: count,
   /** How far the next comparison has come. */
@@ -57,14 +57,14 @@ const volume = z.object({
   /** The last repair of the file system. */
   repair: repair.optional(),
 });
-export type Volume = z.infer<typeof volume>;
+export type Volume = z.infer<typeof volumeShape>;
 
 export const storageShape = z.object({
   /** Log index of the last change. */
   version: count,
   /** At most one for each member, the newest last. */
   disks: z.array(place).readonly(),
-  volume: volume.optional(),
+  volume: volumeShape.optional(),
 });
 export type Storage = z.infer<typeof storageShape>;
 

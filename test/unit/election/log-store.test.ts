@@ -1,4 +1,5 @@
 // Tests that the log store detects damage, because LevelDB opens some damaged folders without an error.
+
 import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Level } from 'level';
 import { LogStoreError, openLogStore } from '../../../src/election/log-store.ts';
+import { snapshotText } from '../../../src/election/snapshot.ts';
+import { emptyState } from '../../../src/model/state/cluster-state.ts';
 import { undoAfter } from '../../harness/undo-after.ts';
 
 /** Creates a log with three entries, and returns its path. */
@@ -77,6 +80,22 @@ test('a log from a newer version is not reported as damaged, so that the operato
   const { message } = await loadError(path);
   assert.match(message, /^another version of ClusterOS wrote .*unknown command dance.*install that version/);
   assert.doesNotMatch(message, /move the data folder/);
+});
+
+test('an intact snapshot in an unknown format is not reported as damaged either', async t => {
+  const configuration = { voters: ['me'], outgoing: [], learners: [] };
+  const own = JSON.parse(snapshotText({ configuration, state: emptyState }));
+  for (const change of [{ version: 7 }, { version: 999 }, { state: { ...emptyState, nodes: [] } }]) {
+    const path = await writtenLog(t);
+    const store = await openLogStore(path);
+    const saved = await store.load();
+    const snapshot = { index: 2, term: 1, text: JSON.stringify({ ...own, ...change }) };
+    await store.save({ ...saved, entries: [], truncateFrom: 0, compaction: { base: saved.base, snapshot } });
+    await store.close();
+    const { message } = await loadError(path);
+    assert.match(message, /^another version of ClusterOS wrote .*the snapshot has .*keep the data folder/);
+    assert.doesNotMatch(message, /damaged|aside/);
+  }
 });
 
 test('a missing entry is detected in the middle and at the end', async t => {

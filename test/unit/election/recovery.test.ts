@@ -104,9 +104,9 @@ test('a snapshot from before 0.3.0 or from a newer version is refused, and so is
   const read = (version: number, state: object = whole) =>
     snapshotContent(JSON.stringify({ version, configuration, state }));
   assert.deepEqual(read(own), { configuration, state: whole });
-  assert.throws(() => read(own - 1), /before ClusterOS 0\.3\.0/);
+  assert.throws(() => read(own - 1), new RegExp(`version ${own - 1}`));
   assert.throws(() => read(own + 1), new RegExp(`version ${own + 1}`));
-  assert.throws(() => read(own, { ...whole, sessions: undefined }), /does not contain a valid cluster state/);
+  assert.throws(() => read(own, { ...whole, sessions: undefined }), /unknown form of cluster state/);
 });
 
 test('property: a snapshot restores the whole state', () => {

@@ -1,9 +1,12 @@
 // Records the cluster, the role and the settings with which k3s was last started on this machine. A k3s installation without this record
 // was set up outside ClusterOS, so the agent never changes it.
+
 import { z } from 'zod';
+import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
+import { parseStored } from '../../../model/stored.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 
@@ -20,15 +23,11 @@ export const installationShape = z.object({
 });
 export type Installation = z.infer<typeof installationShape>;
 
-/** @throws ServiceError when the file is damaged */
+/** @throws ServiceError if the file is damaged, or has an unknown format */
 export async function readInstallation(host: Host, file: string): Promise<Installation | undefined> {
-  const bytes = await host.readFile(file);
-  if (bytes === undefined) return undefined;
-  try {
-    return installationShape.parse(JSON.parse(new TextDecoder().decode(bytes)));
-  } catch {
-    throw new ServiceError(newProblem('mark-damaged', { file }), { isPermanent: true });
-  }
+  const text = await textOf(host, file);
+  if (text === undefined) return undefined;
+  return parseStored(installationShape, text, file, newProblem('mark-damaged', { file }));
 }
 
 export async function writeInstallation(host: Host, file: string, installation: Installation): Promise<void> {
