@@ -39,8 +39,6 @@ export function putSettings(disk: string, files: ReadonlyMap<string, string>): v
   const partition = fatAt(disk, settingsAtMib);
   const label = spawnSync('mlabel', ['-s', '-i', partition, '::'], { encoding: 'utf8' }).stdout;
   if (!label.includes(partitionLabel))
-    throw new BuildError(
-      `${disk} has no ${partitionLabel} partition\nhint: this image was built by an older version of ClusterOS; run "make image" again`,
-    );
+    throw new BuildError(`${disk} has no ${partitionLabel} partition\nhint: run "make image" again`);
   for (const [name, input] of files) run('mcopy', ['-o', '-i', partition, '-', `::/${name}`], { input });
 }

@@ -57,7 +57,7 @@ async function chooseSlurm(host: Host, { clusterSlurm, installer }: SoftwareWish
   const ours = installer === 'nobody' ? '' : await offered(ownSlurm);
   // Even the same release of the distribution lacks our security patches.
   const lacksOurs = ours !== '' && (ours !== present || !installed.has(ownSlurm));
-  // A cluster from before clusteros-slurm may run an older release.
+  // A cluster whose controller has the distribution's SLURM may run an older release.
   if (lacksOurs && accepts(clusterSlurm || ours, ours)) return { slurm: ours, names: [ownSlurm] };
   if (await host.which('slurmd')) return { slurm: present, names: [] };
   return { slurm: present || (await offered('slurmd')), names: ['slurm-wlm'] };

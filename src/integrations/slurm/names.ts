@@ -54,8 +54,6 @@ export const files = {
   reserveGuard: '/usr/lib/clusteros/spare-reserve.so',
   /** The package has this PAM module, which gives an SSH session the /tmp of its job (config/enter-job.c). */
   enterJob: '/usr/lib/clusteros/pam_enter_job.so',
-  /** Earlier versions wrote it, for "srun --container". It made root run the script above. */
-  ociConf: '/etc/slurm/oci.conf',
   /** slurmctld looks for this script in the same folder as its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
   /** Each line has a UID whose jobs the script refuses, and the reason. */

@@ -6,6 +6,7 @@ import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { pluginFor } from '../../../model/containers.ts';
 import { isPath, storageInUse } from '../../../model/home.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
@@ -16,7 +17,6 @@ import { keepApptainerConf } from './apptainer-conf.ts';
 import { generate } from './generated-files.ts';
 import { jobFiles, keepAdoption, namespaceFiles } from './job-files.ts';
 import { keepLocalCommands } from './local-commands.ts';
-import { settingsIn } from './node-resources.ts';
 import { keepOriginals } from './originals.ts';
 import { allowsNamespaces, slurmConfText } from './slurm-conf.ts';
 
@@ -62,11 +62,10 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   await maskUnits(host);
   await keepOriginals(host, view.secret(mungeKey.name));
   await ensureOperatorConf(host);
-  if (await isGenerated(host, files.ociConf)) await host.removeFile(files.ociConf);
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
   // First write the files that slurm.conf refers to, because jobs fail without them.
   let isNew = false;
-  const storage = storageInUse(view) ?? 'none';
+  const storage = storageInUse(view);
   const setup = {
     ips,
     device: host.interfaceWith(view.self.ip),
