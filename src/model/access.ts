@@ -1,7 +1,10 @@
 // Settings for the `access` service: who may view or change the cluster over the tailnet. Pure.
+
 import { z } from 'zod';
 import { accessEntriesMax, trustedNetworksMax } from './limits.ts';
-import { readable, settingsError, withoutUnknown } from './schema.ts';
+import { settingsError } from './schema.ts';
+import { ifReadable, sectionReader } from './section.ts';
+import type { ClusterView } from './view.ts';
 
 export const service = 'access';
 
@@ -63,15 +66,11 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
   return twice === undefined ? data : { refused: `${twice} is listed twice` };
 }
 
-/** Returns the settings from the cluster state. If this version of ClusterOS cannot read them, nobody has access. */
-export function settingsOf(decided: { readonly settings: unknown } | undefined): AccessSettings {
-  return (
-    (decided && readable(settingsFrom(withoutUnknown(accessShape, decided.settings)))) ?? {
-      entries: [],
-      networks: [],
-    }
-  );
-}
+export const settingsIn = sectionReader(service, accessShape, settingsFrom);
+
+/** Who gets in. Nobody does while the settings are unreadable. */
+export const accessIn = (view: Pick<ClusterView, 'settings'>): AccessSettings =>
+  ifReadable(() => settingsIn(view)) ?? { entries: [], networks: [] };
 
 /** The owner of a device, as tailscaled reports it. */
 export interface TailnetIdentity {

@@ -3,6 +3,7 @@
 import type { Disruption, Work } from './drains.ts';
 import { hasQuorum, isHere, quorumDisruptions } from './drains.ts';
 import type { Problem } from './problems/catalogue.ts';
+import { ifReadable } from './section.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
 /** Whether a service works, and whether it would without a member. No method has side effects. */
@@ -42,7 +43,12 @@ export function workLeft(view: ClusterView, services: Services, node: ViewNode):
       ? []
       : [{ text: `${service} may still have work`, isKnown: isBusy }];
   });
-  return [...services.flatMap(each => each.workLeft?.(view, node) ?? []), ...reported];
+  const workOf = (service: Availability) =>
+    ifReadable(() => service.workLeft?.(view, node) ?? []) ?? {
+      text: `${service.name} may still have work`,
+      isKnown: false,
+    };
+  return [...services.flatMap(workOf), ...reported];
 }
 
 export function disruptions(view: ClusterView, services: Services, node: ViewNode): readonly Disruption[] {
@@ -52,10 +58,12 @@ export function disruptions(view: ClusterView, services: Services, node: ViewNod
     noun: 'voter',
     loss: 'the cluster would have no leader',
   };
-  return [
-    ...quorumDisruptions(node, voters),
-    ...services.flatMap(each => each.disruptions?.(view, node) ?? []),
-  ];
+  const disruptionsOf = (service: Availability) =>
+    ifReadable(() => service.disruptions?.(view, node) ?? []) ?? {
+      text: `${service.name} may stop, which is unknown while some settings are unreadable`,
+      isPermanent: true,
+    };
+  return [...quorumDisruptions(node, voters), ...services.flatMap(disruptionsOf)];
 }
 
 /** Returns the phase that the node's drain should have; undefined if the node accepts work. */
@@ -93,7 +101,7 @@ export function lossesIn(view: ClusterView, services: Services): readonly Loss[]
   const all = services.flatMap(({ continuity }) => continuity ?? []);
   return view.nodes.filter(isHere).map(lost => {
     const after = withoutMember(view, lost);
-    const stops = all.filter(each => !each.survives(after, lost)).map(({ title }) => title);
+    const stops = all.filter(each => !ifReadable(() => each.survives(after, lost))).map(({ title }) => title);
     return { member: lost.name, stops: hasQuorum(after) ? stops : ['administration', ...stops] };
   });
 }

@@ -1,8 +1,10 @@
 // Settings for the `backup` service, and who makes the backup when. Pure.
+
 import { z } from 'zod';
 import { isHere } from './drains.ts';
 import { storageInUse, storageMembers } from './home.ts';
 import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { isLaptop } from './tags.ts';
 import { type ClusterView, secretText, type ViewNode } from './view.ts';
 
@@ -57,9 +59,7 @@ export function settingsFrom(value: unknown): BackupSettings | { readonly refuse
   return data ?? { refused: settingsError(error, Object.keys(backupSettingsShape.shape)) };
 }
 
-export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): BackupSettings =>
-  backupSettingsShape.loose().safeParse(settings[service]?.settings ?? {}).data ??
-  backupSettingsShape.parse({});
+export const settingsIn = sectionReader(service, backupSettingsShape, settingsFrom);
 
 /** The members that make the backups unless the settings name one, best first. */
 const candidatesIn = (view: ClusterView): readonly ViewNode[] =>

@@ -1,19 +1,22 @@
 // The configuration: one document with everything that a lab decides. It holds no secret.
 // The cluster state stores it in sections, so that each controller can follow the version of its own.
+
 import { z } from 'zod';
-import { accessShape } from './access.ts';
-import { backupSettingsShape } from './backup.ts';
-import { dataFoldersIn, dataShape, storedDataShape } from './data.ts';
-import { firewallShape } from './firewall.ts';
-import { homeShape, storedHomeShape } from './home.ts';
-import { k3sFields, k3sShape } from './k3s.ts';
-import { membersShape } from './members.ts';
-import { notifyShape } from './notify.ts';
-import { packagesShape } from './packages.ts';
-import { sharesShape } from './shares.ts';
-import { slurmShape } from './slurm.ts';
-import { upgradeSettingsShape } from './upgrade.ts';
-import { usersShape } from './users.ts';
+import { settingsIn as accessIn, accessShape } from './access.ts';
+import { settingsIn as backupIn, backupSettingsShape } from './backup.ts';
+import { dataFoldersIn, settingsIn as dataIn, dataShape, storedDataShape } from './data.ts';
+import { settingsIn as firewallIn, firewallShape } from './firewall.ts';
+import { settingsIn as homeIn, homeShape, storedHomeShape } from './home.ts';
+import { k3sFields, settingsIn as k3sIn, k3sShape } from './k3s.ts';
+import { checkedMembersIn, membersShape } from './members.ts';
+import { settingsIn as notifyIn, notifyShape } from './notify.ts';
+import { settingsIn as packagesIn, packagesShape } from './packages.ts';
+import type { Problem } from './problems/catalogue.ts';
+import { isUnreadable, type SectionReader } from './section.ts';
+import { settingsIn as sharesIn, sharesShape } from './shares.ts';
+import { settingsIn as slurmIn, slurmShape, storedSlurmShape } from './slurm.ts';
+import { upgradeSettingsIn, upgradeSettingsShape } from './upgrade.ts';
+import { settingsIn as usersIn, usersShape } from './users.ts';
 import type { ClusterView } from './view.ts';
 
 /** The schema of each section, by the name of the controller that follows it. */
@@ -21,7 +24,7 @@ export const sectionShapes = {
   users: usersShape,
   packages: packagesShape,
   members: membersShape,
-  slurm: slurmShape,
+  slurm: storedSlurmShape,
   k3s: k3sFields,
   shares: sharesShape,
   home: storedHomeShape,
@@ -34,6 +37,33 @@ export const sectionShapes = {
 };
 export type Section = keyof typeof sectionShapes;
 export const sections = Object.keys(sectionShapes) as Section[];
+
+const readers: Readonly<Record<Section, SectionReader<object>>> = {
+  users: usersIn,
+  packages: packagesIn,
+  members: checkedMembersIn,
+  slurm: slurmIn,
+  k3s: k3sIn,
+  shares: sharesIn,
+  home: homeIn,
+  data: dataIn,
+  backup: backupIn,
+  access: accessIn,
+  upgrade: upgradeSettingsIn,
+  notify: notifyIn,
+  firewall: firewallIn,
+};
+
+/** Says why this version cannot read a section; undefined if it can. */
+export function sectionProblem(view: Pick<ClusterView, 'settings'>, section: Section): Problem | undefined {
+  try {
+    readers[section](view);
+    return undefined;
+  } catch (error) {
+    if (isUnreadable(error)) return error.problem;
+    throw error;
+  }
+}
 
 export const configShape = z.strictObject({
   users: usersShape.shape.users,

@@ -1,9 +1,10 @@
 // Settings for the `data` service: large folders of a member or a NAS that every member mounts. They have one copy, and no backup. Pure.
+
 import { z } from 'zod';
 import { dataFolder } from './folders.ts';
-import { remembered } from './remembered.ts';
 import { faultOf } from './report.ts';
-import { readable, settingsError, withoutUnknown } from './schema.ts';
+import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { statusIn } from './statuses.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -66,18 +67,10 @@ export function settingsFrom(value: unknown): DataSettings | { readonly refused:
   return data ?? { refused: settingsError(error, Object.keys(folder.shape)) };
 }
 
-/** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
-export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): DataSettings | undefined {
-  const decided = settings[service];
-  return decided ? parsed(decided) : noData;
-}
-
-const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
-  readable(settingsFrom(withoutUnknown(storedDataShape, settings))),
-);
+export const settingsIn = sectionReader(service, storedDataShape, settingsFrom);
 
 export const dataFoldersIn = (view: Pick<ClusterView, 'settings'>): readonly DataFolder[] =>
-  settingsIn(view)?.folders ?? [];
+  settingsIn(view).folders;
 
 /** Where users find the folder. */
 export const pathOf = ({ name }: Pick<DataFolder, 'name'>): string => `${dataFolder}/${name}`;

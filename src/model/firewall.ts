@@ -1,8 +1,9 @@
 // Settings for the `firewall` service. Pure.
+
 import { z } from 'zod';
 import { trustedNetworksMax } from './limits.ts';
-import { readable, settingsError, withoutUnknown } from './schema.ts';
-import type { ClusterView } from './view.ts';
+import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 
 export const service = 'firewall';
 
@@ -27,13 +28,4 @@ export function settingsFrom(value: unknown): FirewallSettings | { readonly refu
   return data ?? { refused: settingsError(error, Object.keys(firewallShape.shape)) };
 }
 
-/** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
-export function settingsOf(
-  decided: { readonly settings: unknown } | undefined,
-): FirewallSettings | undefined {
-  return readable(settingsFrom(decided ? decided.settings : {}));
-}
-
-/** The settings to apply; undefined if this version of ClusterOS cannot read them. */
-export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): FirewallSettings | undefined =>
-  settingsOf({ settings: withoutUnknown(firewallShape, settings[service]?.settings ?? {}) });
+export const settingsIn = sectionReader(service, firewallShape, settingsFrom);

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import { sharedFolder } from './folders.ts';
-import { remembered } from './remembered.ts';
 import type { ServiceReport } from './report.ts';
-import { readable, settingsError, withoutUnknown } from './schema.ts';
+import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { copiesOf } from './state/storage.ts';
 import { statusIn } from './statuses.ts';
 import type { ClusterView, ViewNode } from './view.ts';
@@ -88,25 +88,17 @@ export function settingsFrom(value: unknown): HomeSettings | { readonly refused:
   return data ?? { refused: settingsError(error, Object.keys(homeShape.shape)) };
 }
 
-/** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
-export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): HomeSettings | undefined {
-  const decided = settings[service];
-  return decided ? parsed(decided) : noStorage;
-}
-
-const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
-  readable(settingsFrom(withoutUnknown(storedHomeShape, settings))),
-);
+export const settingsIn = sectionReader(service, storedHomeShape, settingsFrom);
 
 /** The storage that the members mount now. During a move, that is the old one until no job runs any more. */
-export function storageInUse(view: Pick<ClusterView, 'settings'>): string | undefined {
-  const { storage, move } = settingsIn(view) ?? {};
+export function storageInUse(view: Pick<ClusterView, 'settings'>): string {
+  const { storage, move } = settingsIn(view);
   return move && move.stage !== 'copying' ? move.from : storage;
 }
 
 /** Whether the replicated storage has the files, or is about to get them. */
 export function usesReplicas(view: Pick<ClusterView, 'settings'>): boolean {
-  const { storage, move } = settingsIn(view) ?? {};
+  const { storage, move } = settingsIn(view);
   return storage === 'replicated' || move?.from === 'replicated';
 }
 

@@ -3,9 +3,8 @@
 
 import { z } from 'zod';
 import { taintsMax } from './limits.ts';
-import { remembered } from './remembered.ts';
-import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
-import type { ClusterView } from './view.ts';
+import { settingsError, textual } from './schema.ts';
+import { sectionReader } from './section.ts';
 
 const cidr = z.cidrv4('expected an IPv4 address range such as 10.42.0.0/16');
 const ip = z.ipv4('expected an IPv4 address such as 10.43.0.10');
@@ -201,18 +200,6 @@ export function withoutUsualDns({ clusterDns, ...rest }: K3sSettings): Readonly<
   return clusterDns === usualDns(rest.serviceCidr) ? rest : { clusterDns, ...rest };
 }
 
-/**
- * Caches the parsed settings, because the leader reads them many times per decision. The cache key is the settings object in the cluster
- * state.
- */
-const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
-  readable(settingsFrom(withoutUnknown(k3sShape, settings))),
-);
-
-/** The settings in the cluster state. If this version of ClusterOS cannot read them, the defaults apply. */
-export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): K3sSettings {
-  const decided = settings[service];
-  return (decided && parsed(decided)) ?? defaultSettings;
-}
-
 export const service = 'k3s';
+
+export const settingsIn = sectionReader(service, k3sShape, settingsFrom);

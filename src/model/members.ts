@@ -1,7 +1,9 @@
 // What a lab decides about each member: its tags. The entries are kept by name, so they also apply to a reinstalled or a future machine.
+
 import { z } from 'zod';
 import { tagBytesMax } from './limits.ts';
-import { textual } from './schema.ts';
+import { settingsError, textual } from './schema.ts';
+import { sectionReader } from './section.ts';
 
 export type Tags = Readonly<Record<string, string>>;
 
@@ -35,6 +37,12 @@ export const membersShape = z.record(
   }),
 );
 export type MemberSettings = z.infer<typeof membersShape>;
+
+/** Only this checks the entries. A command must have the same effect in every version, whether that can read them or not. */
+export const checkedMembersIn = sectionReader('members', membersShape, stored => {
+  const { data, error } = membersShape.safeParse(stored);
+  return data ? { members: data } : { refused: settingsError(error, []) };
+});
 
 type Stored = { readonly settings: Readonly<Record<string, { readonly settings: unknown }>> };
 

@@ -2,7 +2,7 @@
 import { isShared, projectsFolder, storageInUse } from './home.ts';
 import { firstSharedId } from './limits.ts';
 import { statusIn } from './statuses.ts';
-import { hasExpired, noUsers, quotaBytes, settingsIn, type UserSettings } from './users.ts';
+import { hasExpired, quotaBytes, settingsIn, type UserSettings } from './users.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export const service = 'namespaces';
@@ -48,7 +48,7 @@ function namespaceOf({ issued }: UserSettings, name: string, id: number): string
 const bytesOf = ({ quota }: { readonly quota?: string | undefined }) => (quota ? quotaBytes(quota) : 0);
 
 export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[] {
-  const settings = settingsIn(view) ?? noUsers;
+  const settings = settingsIn(view);
   const shared = (claim: FolderClaim) =>
     storageInUse(view) !== 'none' && isShared(claim.path) ? [claim] : [];
   const users = settings.users.map(each => ({
@@ -99,7 +99,7 @@ export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[
 
 /** Leaves out the users who have expired. Kubernetes treats them like removed ones: their pods stop, and their objects and volumes stay. */
 export function currentTenantsIn(view: Pick<ClusterView, 'settings' | 'wallMs'>): readonly Tenant[] {
-  const { users } = settingsIn(view) ?? noUsers;
+  const { users } = settingsIn(view);
   const isCurrent = (id: number) => !users.some(user => user.uid === id && hasExpired(user, view.wallMs));
   return tenantsIn(view)
     .filter(({ id }) => isCurrent(id))

@@ -1,6 +1,8 @@
 // The settings of notifications.
+
 import { z } from 'zod';
 import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 import type { ClusterView } from './view.ts';
 
 export const formats = ['slack', 'discord', 'ntfy', 'json'] as const;
@@ -31,8 +33,8 @@ export function settingsFrom(value: unknown): z.infer<typeof notifyShape> | { re
   return data ?? { refused: settingsError(error, Object.keys(notifyShape.shape)) };
 }
 
-export const formatIn = ({ settings }: ClusterView) =>
-  notifyShape.loose().safeParse(settings[service]?.settings).data?.format ?? 'off';
+export const settingsIn = sectionReader(service, notifyShape, settingsFrom);
 
-export const hasHeartbeat = ({ settings }: ClusterView): boolean =>
-  notifyShape.loose().safeParse(settings[service]?.settings).data?.heartbeat === true;
+export const formatIn = (view: ClusterView) => settingsIn(view).format ?? 'off';
+
+export const hasHeartbeat = (view: ClusterView): boolean => settingsIn(view).heartbeat === true;

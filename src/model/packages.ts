@@ -1,6 +1,8 @@
 // Settings for the `packages` service: the Debian packages and the apt sources that members must have. Pure.
+
 import { z } from 'zod';
-import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
+import { settingsError, textual } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { hasTags } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -79,9 +81,7 @@ export function settingsFrom(value: unknown): PackageSettings | { readonly refus
   );
 }
 
-/** The settings to apply; undefined if this version of ClusterOS cannot read them. */
-export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): PackageSettings | undefined =>
-  readable(settingsFrom(withoutUnknown(packagesShape, settings[service]?.settings ?? {})));
+export const settingsIn = sectionReader(service, packagesShape, settingsFrom);
 
 /** The sorted names of the packages that a member must have. */
 export function namesFor(entries: readonly Entry[], node: Pick<ViewNode, 'tags'>): readonly string[] {
@@ -94,5 +94,5 @@ export function lacksPackages(view: ClusterView, node: ViewNode): boolean {
   const version = view.settings[service]?.version;
   if (version === undefined) return false;
   if (node.reports.some(each => each.service === service && each.settingsVersion === version)) return false;
-  return namesFor(settingsIn(view)?.packages ?? [], node).length > 0;
+  return namesFor(settingsIn(view).packages, node).length > 0;
 }

@@ -1,6 +1,8 @@
 // Settings for the `shares` service: how members are divided between jobs, pods and people. Pure.
+
 import { z } from 'zod';
-import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
+import { settingsError, textual } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { hasTags } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -41,11 +43,9 @@ export function settingsFrom(value: unknown): z.infer<typeof sharesShape> | { re
   return data ?? { refused: settingsError(error, ['rules', ...Object.keys(rule.shape)]) };
 }
 
-/** The rules in the cluster state; none if this version cannot read them. */
-export function rulesIn({ settings }: Pick<ClusterView, 'settings'>): readonly Rule[] {
-  const saved = settings[service]?.settings;
-  return saved ? (readable(settingsFrom(withoutUnknown(sharesShape, saved)))?.rules ?? []) : [];
-}
+export const settingsIn = sectionReader(service, sharesShape, settingsFrom);
+
+export const rulesIn = (view: Pick<ClusterView, 'settings'>): readonly Rule[] => settingsIn(view).rules;
 
 /** The operator's choices for one member. */
 export function ruleFor(

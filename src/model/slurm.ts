@@ -17,8 +17,8 @@ import {
   partitionsMax,
   userLimitMax,
 } from './limits.ts';
-import { remembered } from './remembered.ts';
-import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
+import { settingsError, textual } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { countText } from './text.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -29,14 +29,15 @@ const optionValue = textual.pipe(
 const tagName = z
   .string()
   .regex(/^[\p{L}\p{N}_.:/@-]{1,63}$/u, 'a tag must be 1 to 63 letters, digits or . _ : / @ -');
+const timeText = z
+  .string()
+  .regex(
+    /^(infinite|\d{1,6}|(\d{1,4}-)?\d{1,3}(:\d{1,2}){0,2})$/i,
+    'must be "infinite", a number of minutes, or [DAYS-]HH:MM:SS',
+  );
+const aboveZero = /[1-9i]/i;
 const timeLimit = textual.pipe(
-  z
-    .string()
-    .regex(
-      /^(infinite|\d{1,6}|(\d{1,4}-)?\d{1,3}(:\d{1,2}){0,2})$/i,
-      'must be "infinite", a number of minutes, or [DAYS-]HH:MM:SS',
-    )
-    .regex(/[1-9i]/i, 'must be longer than 0: use "infinite" for no limit'),
+  timeText.regex(aboveZero, 'must be longer than 0: use "infinite" for no limit'),
 );
 
 const ownOptions = /^(nodes|default|maxtime|state|partitionname)$/i;
@@ -87,9 +88,9 @@ const accounting = z.strictObject({
     .default(accountingMonthsDefault)
     .describe('Number of months after which slurmdbd deletes records.'),
 });
-export const slurmShape = z.strictObject({
-  partitions: z
-    .array(partition)
+const listOf = (each: z.ZodType<Partition>) =>
+  z
+    .array(each)
     .min(1)
     .max(partitionsMax)
     .refine(
@@ -98,8 +99,11 @@ export const slurmShape = z.strictObject({
       'two partitions have the same name ("-" and "_" count as the same character)',
     )
     .refine(all => all.filter(each => each.default).length === 1, 'exactly one partition must be the default')
-    .prefault([{ name: 'main', default: true }])
-    .describe('Groups of machines, each with its own job limits. A new cluster has one partition, `main`.'),
+    .prefault([{ name: 'main', default: true }]);
+export const slurmShape = z.strictObject({
+  partitions: listOf(partition).describe(
+    'Groups of machines, each with its own job limits. A new cluster has one partition, `main`.',
+  ),
   defaultTime: timeLimit
     .default('7-00:00:00')
     .describe(
@@ -160,6 +164,12 @@ export const slurmShape = z.strictObject({
     .describe('Job accounting, with slurmdbd and a database on the controller machine.'),
 });
 
+/** Before 0.3.0, a partition could have the time limit 0. SLURM's own options take that for no limit. */
+const storedTimeLimit = textual.pipe(timeText).transform(text => (aboveZero.test(text) ? text : 'infinite'));
+export const storedSlurmShape = slurmShape.extend({
+  partitions: listOf(partition.extend({ maxTime: storedTimeLimit.optional() })),
+});
+
 export type Partition = z.infer<typeof partition>;
 export type SlurmSettings = z.infer<typeof slurmShape>;
 export type Accounting = z.infer<typeof accounting>;
@@ -173,25 +183,12 @@ export const fifoLine = 'PriorityType=priority/basic';
 
 /** Parses `value`. Returns the settings with defaults filled in, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): SlurmSettings | { readonly refused: string } {
-  const { data, error } = slurmShape.safeParse(value);
+  const { data, error } = storedSlurmShape.safeParse(value);
   const names = [slurmShape, partition, accounting].flatMap(each => Object.keys(each.shape));
   return data ?? { refused: settingsError(error, names) };
 }
 
-/** The settings in the cluster state, or the defaults. The defaults also apply if this version of ClusterOS cannot read the settings. */
-export function settingsOf(decided: { readonly settings: unknown } | undefined): SlurmSettings {
-  return (decided && parsed(decided)) ?? defaultSettings;
-}
-
-/** Why this version of ClusterOS cannot read the stored settings; undefined if it can. */
-export function refusalOf({ settings }: { readonly settings: unknown }): string | undefined {
-  const read = settingsFrom(withoutUnknown(slurmShape, settings));
-  return 'refused' in read ? read.refused : undefined;
-}
-
-const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
-  readable(settingsFrom(withoutUnknown(slurmShape, settings))),
-);
+export const settingsIn = sectionReader('slurm', storedSlurmShape, settingsFrom);
 
 /** Returns the settings without the parts that slurmctld might reject: the operator's extra lines and partition options. */
 export function plainSettings(settings: SlurmSettings): SlurmSettings {
@@ -263,7 +260,7 @@ export const wantsAccounting = ({ accounting }: SlurmSettings): boolean =>
 /** The member that has the accounting database; undefined if the accounting is off. */
 export function accountingMemberIn({ settings, assignments, nodes }: ClusterView): ViewNode | undefined {
   const controller = assignments.find(({ service, role }) => service === 'slurm' && role === 'controller');
-  return settingsOf(settings.slurm).accounting.enabled
+  return settingsIn({ settings }).accounting.enabled
     ? nodes.find(({ id }) => id === controller?.node)
     : undefined;
 }

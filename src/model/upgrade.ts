@@ -1,7 +1,11 @@
 // Settings for the `upgrade` service: the weekly window for security updates. Pure.
+
 import { z } from 'zod';
-import { withoutUnknown } from './schema.ts';
+import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 import type { ClusterView } from './view.ts';
+
+export const service = 'upgrade';
 
 const days = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const weekMinutes = 7 * 24 * 60;
@@ -52,15 +56,19 @@ function minuteOfWeek(text: string): number {
   return (days.indexOf(day) * 24 + Number(hour)) * 60 + Number(minute);
 }
 
-/** The settings in the cluster state; undefined if this version cannot read them. */
-export const upgradeSettingsIn = ({ settings }: Pick<ClusterView, 'settings'>) =>
-  upgradeSettingsShape.safeParse(withoutUnknown(upgradeSettingsShape, settings[service]?.settings ?? {}))
-    .data;
+export const upgradeSettingsIn = sectionReader<z.infer<typeof upgradeSettingsShape>>(
+  service,
+  upgradeSettingsShape,
+  stored => {
+    const { data, error } = upgradeSettingsShape.safeParse(stored);
+    return data ?? { refused: settingsError(error, []) };
+  },
+);
 
 /** Returns the wall-clock times of the window that is open now; undefined if it is closed. */
 export function openWindow({ settings, wallMs }: Pick<ClusterView, 'settings' | 'wallMs'>) {
   const data = upgradeSettingsIn({ settings });
-  if (!data || data.schedule === 'off') return undefined;
+  if (data.schedule === 'off') return undefined;
   const minutes =
     (minuteOfWeek(clockIn(data.timeZone).format(wallMs)) - minuteOfWeek(data.schedule) + weekMinutes) %
     weekMinutes;
@@ -69,8 +77,6 @@ export function openWindow({ settings, wallMs }: Pick<ClusterView, 'settings' | 
 }
 
 export const upgradeLog = '/var/log/clusteros-upgrade.log';
-
-export const service = 'upgrade';
 
 const version = z.string().regex(/^(\d[\w.+:~-]*)?$/);
 /** These texts end up in a shell script, so the patterns allow nothing else than Debian does. */

@@ -12,11 +12,10 @@ import {
   userNumberMax,
   usersMax,
 } from './limits.ts';
-import { remembered } from './remembered.ts';
 import type { Refused } from './schema.ts';
-import { readable, settingsError, withoutUnknown } from './schema.ts';
+import { settingsError } from './schema.ts';
+import { sectionReader } from './section.ts';
 import { startOfDayMs } from './time.ts';
-import type { ClusterView } from './view.ts';
 
 /** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
 const reservedIds: readonly number[] = [65_534, 65_535];
@@ -257,12 +256,6 @@ function duplicateIn<Item>(items: readonly Item[], key: keyof Item): Item | unde
   return items.find((each, at) => items.findIndex(other => other[key] === each[key]) !== at);
 }
 
-/** Parses the settings in the cluster state. Returns undefined if there are none or this version of ClusterOS cannot read them. */
-export function settingsOf(decided: { readonly settings: unknown } | undefined): UserSettings | undefined {
-  // The stored settings already contain all IDs.
-  return decided && readable<UserSettings>(settingsFrom(decided.settings, noUsers, () => true));
-}
-
 /** Describes the changes for the operator; empty when nothing changes. */
 export function changesBetween(before: UserSettings, after: UserSettings): readonly string[] {
   const was = textsOf(before);
@@ -315,13 +308,9 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
   ]);
 }
 
-/** The settings to apply; undefined if there are none, or if this version of ClusterOS cannot read them. */
-export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'>): UserSettings | undefined {
-  return users && parsed(users);
-}
-
-const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
-  settingsOf({ settings: withoutUnknown(usersShape, settings) }),
+/** The stored settings already contain all IDs. */
+export const settingsIn = sectionReader<UserSettings>('users', usersShape, stored =>
+  settingsFrom(stored, noUsers, () => true),
 );
 
 /** The users, and the groups, that the cluster once had. */

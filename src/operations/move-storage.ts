@@ -34,7 +34,7 @@ const absenceMs = hourMs;
 
 /** Undefined if the operator has chosen another storage meanwhile. */
 function moveIn(view: ClusterView, { spec }: Move) {
-  const { move, storage } = settingsIn(view) ?? {};
+  const { move, storage } = settingsIn(view);
   return move?.from === spec.from && storage === spec.to ? move : undefined;
 }
 
@@ -157,7 +157,7 @@ export const moveStorage: Sequence<'move-storage'> = {
   whyIrreversible(view, operation) {
     const { from, to } = operation.spec;
     const move = moveIn(view, operation);
-    if (!move) return settingsIn(view)?.storage === to ? 'all files have moved' : undefined;
+    if (!move) return settingsIn(view).storage === to ? 'all files have moved' : undefined;
     if (move.stage !== 'copying' || canTurnBack(move)) return undefined;
     return problemText('move-irreversible', { from });
   },
@@ -179,7 +179,7 @@ const canTurnBack = ({ from, isReturn }: NonNullable<HomeSettings['move']>) => f
 
 /** Opens the operation for a move in the settings, and keeps new jobs away while the files are not all in one place. Pure. */
 export function decideStorageMove(view: ClusterView): Decision[] {
-  const { storage = '', move } = settingsIn(view) ?? {};
+  const { storage, move } = settingsIn(view);
   const reason = move && move.stage !== 'preparing' ? 'the shared folders are moving' : '';
   const drains = view.nodes.flatMap(node => keepReason(node, service, reason));
   if (!move || runningOperations(view, 'move-storage').length > 0) return drains;

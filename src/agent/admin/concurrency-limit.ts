@@ -1,5 +1,7 @@
 // Limits the costly requests that viewers have open at once. Every user of a member is a viewer.
+
 import type { EventEmitter } from 'node:events';
+import { ifReadable } from '../../model/section.ts';
 import { settingsIn } from '../../model/users.ts';
 import type { AdminContext } from '../request/handler.ts';
 import { unavailable } from '../request/refusal.ts';
@@ -8,7 +10,9 @@ import { unavailable } from '../request/refusal.ts';
 export function personOf({ agent, caller: { uid, account, grantee } }: AdminContext): string {
   const own =
     uid ??
-    (account === '' ? undefined : settingsIn(agent.state)?.users.find(({ name }) => name === account)?.uid);
+    (account === ''
+      ? undefined
+      : ifReadable(() => settingsIn(agent.state))?.users.find(({ name }) => name === account)?.uid);
   return own === undefined ? grantee : `UID ${own}`;
 }
 

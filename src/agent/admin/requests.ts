@@ -10,6 +10,7 @@ import {
 import { waitingKey } from '../../api/admin-client.ts';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../model/access.ts';
+import { isUnreadable } from '../../model/section.ts';
 import { copyUserFiles, findAccounts } from '../handlers/adoption.ts';
 import { drainMember, rebootMember, resumeMember } from '../handlers/availability.ts';
 import {
@@ -55,7 +56,7 @@ import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
 import { authorise, type Caller } from '../request/caller.ts';
 import type { AdminContext, AdminMethod, Handler } from '../request/handler.ts';
-import { Refusal } from '../request/refusal.ts';
+import { Refusal, rejected } from '../request/refusal.ts';
 import { membersOf, operationsOf, statusOf } from '../request/replies.ts';
 import { sendAll } from '../send-all.ts';
 import { ConcurrencyLimit } from './concurrency-limit.ts';
@@ -209,6 +210,11 @@ function deadlineOf({ agent }: AdminContext, call: AdminCall): Pick<AdminContext
   };
 }
 
+function failureOf(error: unknown) {
+  if (isUnreadable(error)) return rejected(error.reason, error.message);
+  return error instanceof Refusal ? error : { code: status.INTERNAL, details: String(error) };
+}
+
 /**
  * Returns the admin API handlers for a gRPC server.
  * @param callerOf rejects with a Refusal if the caller has no access at all
@@ -225,7 +231,7 @@ export function adminHandlers(
       const reply = await answerTo(all, method as AdminMethod, answer ? call.request : call);
       answer?.(null, reply);
     } catch (error) {
-      const failure = error instanceof Refusal ? error : { code: status.INTERNAL, details: String(error) };
+      const failure = failureOf(error);
       if (answer) answer(failure);
       else call.emit('error', failure);
     }

@@ -77,7 +77,7 @@ export async function serveUsers(admin: AdminContext, adminPath: string): Promis
   const follow = () => {
     if (version === agent.state.settings.users?.version || process.geteuid?.() !== 0) return;
     version = agent.state.settings.users?.version;
-    changes.run(() => match(settingsIn(agent.state)?.users.map(({ uid }) => uid) ?? [])).catch(report);
+    changes.run(async () => match(settingsIn(agent.state).users.map(({ uid }) => uid))).catch(report);
   };
   const stopFollowing = agent.listen(follow);
   follow();

@@ -16,7 +16,7 @@ import { homesFolder, isShared, storageInUse } from '../../model/home.ts';
 import { isSystemId, sshKeysMax } from '../../model/limits.ts';
 import { covers, type Grant } from '../../model/subordinate-ids.ts';
 import { countText, sizeText } from '../../model/text.ts';
-import { noUsers, settingsIn } from '../../model/users.ts';
+import { settingsIn } from '../../model/users.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 import { surveyAccounts, surveyGrants } from '../../reconcile/survey.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
@@ -75,7 +75,7 @@ function nextFreeId(last: number, grants: readonly Grant[], isFree: (id: number)
 export async function planAdoption(admin: AdminContext, user: NewUser): Promise<AdoptionPlan> {
   const { name } = user;
   const view = admin.agent.view();
-  const { issued, lastId: given } = settingsIn(view) ?? noUsers;
+  const { issued, lastId: given } = settingsIn(view);
   // The validation of the settings explains what is wrong with the name.
   if (!accountName.safeParse(name).success)
     return { fields: {}, lastId: given, changes: [], disruptions: [] };
@@ -142,7 +142,7 @@ export const findAccounts: Handler<'FindAccounts'> = async (admin, { user }) => 
   const former = isUid ? [] : await formerAccounts(admin, survey, user);
   const sharedHome =
     storageInUse(view) !== 'none' &&
-    settingsIn(view)?.users.some(({ name, home }) => name === user && isShared(home));
+    settingsIn(view).users.some(({ name, home }) => name === user && isShared(home));
   const accounts = [...survey].flatMap(([member, all]) =>
     all
       .filter(({ database, name, id }) => database === 'passwd' && (isUid ? String(id) : name) === user)

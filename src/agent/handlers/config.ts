@@ -104,7 +104,7 @@ function refuseWhileHeld(
 ): void {
   const { home, backup } = presentConfig(agent.state);
   // A move can be turned back or redirected while it runs.
-  if (next.home && next.home.storage !== home.storage && !homeSettingsIn(agent.state)?.move)
+  if (next.home && next.home.storage !== home.storage && !homeSettingsIn(agent.state).move)
     refuseConflict({ agent }, { kind: 'move-storage', node: '' });
   if (next.backup && next.backup.repository !== backup.repository) refuseConflict({ agent }, 'repository');
 }

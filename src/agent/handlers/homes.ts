@@ -6,7 +6,7 @@ import { isHere } from '../../model/drains.ts';
 import { type HomeUsage, storageInUse } from '../../model/home.ts';
 import { memberAt } from '../../model/placement.ts';
 import { isLaptop } from '../../model/tags.ts';
-import { noUsers, settingsIn as usersIn } from '../../model/users.ts';
+import { settingsIn as usersIn } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { moveDisk as sequence } from '../../operations/move-disk.ts';
 import { askMember, onlineMember } from '../request/ask.ts';
@@ -54,7 +54,7 @@ export const repairProject: Handler<'RepairProject'> = async (admin, { name, id,
   if (credential === '') authorise(admin.caller, 'administrator');
   const uid = credential === '' ? 0 : await signerOf(admin.host, credential, { repairOf: name });
   const view = admin.agent.view();
-  const { users, projects } = usersIn(view) ?? noUsers;
+  const { users, projects } = usersIn(view);
   const project = projects.find(each => each.name === name);
   if (!project) throw notFound('no-such-project', `project ${name} not found: run "clusterctl project list"`);
   if (uid !== 0 && !users.some(each => each.uid === uid && project.members.includes(each.name)))

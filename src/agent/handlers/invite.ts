@@ -17,7 +17,7 @@ import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
 import { notebookPorts } from '../../model/notebooks.ts';
 import { settingsIn as packageSettingsIn } from '../../model/packages.ts';
 import { mpiPackages } from '../../model/releases.ts';
-import { settingsOf as slurmSettingsOf, wantsAccounting } from '../../model/slurm.ts';
+import { settingsIn as slurmSettingsIn, wantsAccounting } from '../../model/slurm.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { ticketPrefix } from '../identity/cluster-key.ts';
@@ -35,10 +35,7 @@ const invitedUsersMax = 60;
 function factsOf(view: ClusterView): ClusterFacts {
   const model = controllerNode(view) ?? ownNode(view);
   const slurmUid = slurmUidOf(model);
-  const accounts = [
-    ...(slurmUid ? [{ name: 'slurm', uid: slurmUid }] : []),
-    ...(userSettingsIn(view)?.users ?? []),
-  ];
+  const accounts = [...(slurmUid ? [{ name: 'slurm', uid: slurmUid }] : []), ...userSettingsIn(view).users];
   const { clusterCidr, serviceCidr } = k3sSettingsIn(view);
   return {
     id: view.clusterId,
@@ -47,15 +44,15 @@ function factsOf(view: ClusterView): ClusterFacts {
     atMs: Math.round(view.wallMs),
     slurm: releaseOf(versionOf(model)) ?? '',
     users: accounts.map(({ name, uid }) => [name, uid]),
-    reserved: Object.entries(userSettingsIn(view)?.issued ?? {})
+    reserved: Object.entries(userSettingsIn(view).issued)
       .filter(([id]) => !accounts.some(({ uid }) => uid === Number(id)))
       .map(([id, name]) => [name, Number(id)]),
     ranges: [clusterCidr, serviceCidr],
     hasKubernetes: view.assignments.some(({ service }) => service === 'k3s'),
     extras: {
-      storage: homeSettingsIn(view)?.storage ?? 'none',
-      hasAccounting: wantsAccounting(slurmSettingsOf(view.settings.slurm)),
-      hasMpi: mpiPackages.every(name => packageSettingsIn(view)?.packages.some(each => each.name === name)),
+      storage: homeSettingsIn(view).storage,
+      hasAccounting: wantsAccounting(slurmSettingsIn(view)),
+      hasMpi: mpiPackages.every(name => packageSettingsIn(view).packages.some(each => each.name === name)),
     },
   };
 }
@@ -71,9 +68,9 @@ async function loginServerOf(host: Host): Promise<string> {
 
 export const invite: Handler<'Invite'> = async (admin, request) => {
   const { agent, host, tailnetTag } = admin;
-  const { ticket = '', untilMs = 0 } = await createTicket(admin, request);
   const view = agent.view();
   const facts = factsOf(view);
+  const { ticket = '', untilMs = 0 } = await createTicket(admin, request);
   const rank = ({ id }: { readonly id: string }) => Number(id !== view.self.id);
   const members = view.nodes.filter(isHere).toSorted((a, b) => rank(a) - rank(b));
   const invitation = invitationText({

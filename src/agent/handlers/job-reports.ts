@@ -1,4 +1,5 @@
 // Handles the requests that list and explain jobs.
+
 import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
 import { partitionsOf, timeLimitsOf } from '../../integrations/slurm/config/partitions.ts';
 import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';
@@ -10,7 +11,7 @@ import { isShared } from '../../model/folders.ts';
 import { storageInUse } from '../../model/home.ts';
 import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId, jobSortKeys } from '../../model/jobs.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
-import { settingsOf } from '../../model/slurm.ts';
+import { settingsIn } from '../../model/slurm.ts';
 import { minutesOf } from '../../model/time.ts';
 import { hasExpired, settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
@@ -120,9 +121,9 @@ async function explainStranded(
 }
 
 function circumstancesOf(view: ClusterView, job: JobFacts, hasEstimate: boolean): Circumstances {
-  const settings = settingsOf(view.settings.slurm);
+  const settings = settingsIn(view);
   const partition = partitionsOf(settings, true).find(({ name }) => name === job.partition);
-  const owner = userSettingsIn(view)?.users.find(({ uid }) => uid === job.uid);
+  const owner = userSettingsIn(view).users.find(({ uid }) => uid === job.uid);
   return {
     hasEstimate,
     maxTimeMs: 60_000 * minutesOf(timeLimitsOf(settings, partition).maxTime),
@@ -140,7 +141,7 @@ async function factsOf(admin: AdminContext, id: string): Promise<JobFacts> {
     );
   const job = await askController(admin, 'slurm.job', { id });
   if (job) return job;
-  const { accounting } = settingsOf(admin.agent.state.settings.slurm);
+  const { accounting } = settingsIn(admin.agent.state);
   const forgotten = accounting.enabled
     ? ''
     : '. Without accounting, SLURM forgets a job five minutes after its end';
@@ -169,7 +170,7 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
   const uid = credential === '' ? undefined : await signerOf(host, credential, { outputOf: id });
   const job = await factsOf(admin, id);
   const view = agent.view();
-  const { keepJobsMinutes } = settingsOf(view.settings.slurm);
+  const { keepJobsMinutes } = settingsIn(view);
   const isWaiting = groupOf(job.state) === 'waiting';
   const hasEstimate = isWaiting && job.startedAtMs > 0 && job.startedAtMs - agent.wallMs < estimateMsMax;
   const elapsedMs =

@@ -67,7 +67,7 @@ async function userOf({ agent, host, caller }: AdminContext, credential: string)
     return undefined;
   }
   const uid = credential === '' ? undefined : await signerOf(host, credential, 'kubeconfig');
-  const user = usersIn(agent.view())?.users.find(each =>
+  const user = usersIn(agent.view()).users.find(each =>
     uid === undefined ? each.name === caller.account : each.uid === uid,
   );
   if (!user) throw denied('only the users of the cluster have a namespace: run the command with sudo');

@@ -28,7 +28,7 @@ const errorLengthMax = 500;
 /** Only a user of the cluster qualifies: an entry of the access list could also name root. @throws Refusal */
 function ownerOf({ agent, caller }: AdminContext): User {
   const { name, grantee, account } = caller;
-  const user = settingsIn(agent.state)?.users.find(each => each.name === account);
+  const user = settingsIn(agent.state).users.find(each => each.name === account);
   if (user && !hasExpired(user, agent.wallMs)) return user;
   if (user) throw denied(`the account ${account} has expired: ask an administrator`);
   throw denied(
@@ -80,7 +80,7 @@ export const listNotebooks: Handler<'ListNotebooks'> = async admin => {
   const shown = all.filter(each => isActive(each) || (each === all.at(-1) && hasFailed(each)));
   const notebooks: Notebook[] = [];
   for (const each of shown.slice(-notebooksMax)) notebooks.push(await describe(admin, run, each));
-  const projects = (settingsIn(admin.agent.state)?.projects ?? []).filter(({ members }) =>
+  const projects = settingsIn(admin.agent.state).projects.filter(({ members }) =>
     members.includes(user.name),
   );
   return { notebooks, folders: [user.home, ...projects.map(({ name }) => `${projectsFolder}/${name}`)] };

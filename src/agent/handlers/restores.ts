@@ -40,7 +40,7 @@ async function requesterOf(
   }
   const uid = await signerOf(host, credential, request);
   const settings = usersIn(agent.view());
-  const user = settings && withProjectGroups(settings).find(each => each.uid === uid);
+  const user = withProjectGroups(settings).find(each => each.uid === uid);
   if (!user)
     throw denied('only the users of the cluster can restore their own files: run the command with sudo');
   const projects = settings.projects.filter(({ name }) => user.groups.includes(name));
@@ -134,7 +134,7 @@ export const restoreCluster: Handler<'RestoreCluster'> = async (
 
 /** The list of the backups has no number of files. A cluster without a storage gets the one in the backup, whose room is unknown. */
 async function planOf(admin: AdminContext, { bytes }: Backup): Promise<FilePlan> {
-  const storage = storageInUse(admin.agent.view()) ?? 'none';
+  const storage = storageInUse(admin.agent.view());
   const places = [
     { member: '', path: sharedFolder, effect: 'restore', files: 0, bytes, isComplete: true } as const,
   ];

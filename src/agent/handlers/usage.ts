@@ -17,7 +17,7 @@ export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
     read(askHolder(admin, 'slurm', 'slurm.hours', { seconds }, serviceCallTimeoutMs)),
     view.storage.volume ? read(homeUsageOf(admin, true)) : undefined,
   ]);
-  const users = settingsIn(view)?.users ?? [];
+  const { users } = settingsIn(view);
   // Otherwise, our own test jobs would make root a person.
   const active = hours.filter(({ user, coreHours }) => user !== 'root' || coreHours >= 1);
   const people = [...new Set([...users.map(({ name }) => name), ...active.map(({ user }) => user)])].map(

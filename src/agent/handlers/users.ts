@@ -80,7 +80,7 @@ export const createSignIn: Handler<'CreateSignIn'> = async (admin, { credential 
     throw denied('only a user can sign in: run the command in your own login, without sudo');
   const uid = await signerOf(host, credential, 'sign-in');
   const { access, pageNetworks } = presentConfig(agent.state);
-  const user = settingsIn(agent.state)?.users.find(each => each.uid === uid);
+  const user = settingsIn(agent.state).users.find(each => each.uid === uid);
   if (!user)
     throw denied('your account is only on this machine: ask an administrator to run "clusterctl user add"');
   if (hasExpired(user, agent.wallMs))

@@ -13,6 +13,7 @@ import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { isReachable } from '../../membership/member.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
 import { scratchFolder } from '../../model/scratch.ts';
+import { ifReadable } from '../../model/section.ts';
 import { peerNamed } from '../request/decide.ts';
 import type { AdminContext } from '../request/handler.ts';
 import { unavailable } from '../request/refusal.ts';
@@ -71,7 +72,7 @@ export async function collectWorkload({
     exclusive && (service === 'slurm' || service === 'k3s') ? service : [],
   );
   const [dataFolders, usages, workloads] = await Promise.all([
-    dataUsage({ agent, host }, diskAnswerMs),
+    ifReadable(() => dataUsage({ agent, host }, diskAnswerMs)) ?? [],
     Promise.all(members.map(member => peers.usage(member))),
     Promise.all(
       services.map(service =>

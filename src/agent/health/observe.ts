@@ -1,12 +1,15 @@
 // Lists what is wrong in one agent's view of the cluster. Pure.
+
 import { quorumOf } from '../../election/quorum.ts';
 import type { Services } from '../../model/availability.ts';
+import { sectionProblem, sections } from '../../model/config.ts';
 import { hasQuorum, isHere, reasonsOf } from '../../model/drains.ts';
 import type { OperationView } from '../../model/operations.ts';
 import { rebootsIn, runningOperations, stepIndexOf, stepOf } from '../../model/operations.ts';
 import { newProblem, type Problem } from '../../model/problems/catalogue.ts';
 import { type Observed, observed } from '../../model/problems/finding.ts';
 import { faultOf, type ServiceReport } from '../../model/report.ts';
+import { ifReadable } from '../../model/section.ts';
 import { statusIn } from '../../model/statuses.ts';
 import { listed } from '../../model/text.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
@@ -53,11 +56,19 @@ export function observe(observations: Observations): readonly Observed[] {
     ...storageMoves(view),
   ];
   const outages = services.flatMap(({ name: service, continuity }) => {
-    const outage = continuity?.outage(view);
+    const outage = ifReadable(() => continuity?.outage(view));
     return outage ? observed(outage.problem, { service, role: outage.role }) : [];
   });
   const reported = byName(present).flatMap(node => node.reports.flatMap(report => problemsIn(report, node)));
-  return [...ofCluster.map(each => observed(each)), ...outages, ...reported];
+  const unreadable = sections.flatMap(service => {
+    const problem = sectionProblem(view, service);
+    return problem ? observed(problem, { reporter: view.self.name, service, isFailing: true }) : [];
+  });
+  // Each role that needs such a section says so too, on every machine.
+  const isEcho = ({ code, args }: Observed) =>
+    unreadable.some(each => each.code === code && each.args.what === args.what);
+  const ofRoles = reported.filter(each => !isEcho(each));
+  return [...ofCluster.map(each => observed(each)), ...unreadable, ...outages, ...ofRoles];
 }
 
 const byName = (nodes: readonly ViewNode[]) => nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1));

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { BlockList, isIPv6 } from 'node:net';
 import { isWithin } from '../../api/tailnet-range.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
-import { grantFor, service, settingsOf } from '../../model/access.ts';
+import { accessIn, grantFor } from '../../model/access.ts';
 import { hostOf } from '../address.ts';
 import { anonymousUserOn, type Caller } from '../request/caller.ts';
 import type { AdminContext } from '../request/handler.ts';
@@ -15,7 +15,7 @@ export type Tailnet = Pick<TailnetWatcher, 'ownerOf'> | undefined;
 /** Whether an administrator has allowed people to sign in from this address. */
 export function isOnPageNetwork({ agent }: Pick<AdminContext, 'agent'>, ip: string): boolean {
   const allowed = new BlockList();
-  for (const network of settingsOf(agent.state.settings[service]).networks) {
+  for (const network of accessIn(agent.state).networks) {
     const [start = '', bits] = network.split('/');
     allowed.addSubnet(start, Number(bits), isIPv6(start) ? 'ipv6' : 'ipv4');
   }
@@ -40,7 +40,7 @@ export async function tailnetCallerAt(
   // A member without the tag has an owner, and more addresses than the one in its record.
   const sameDevice = agent.records().find(({ facts }) => facts.tailnetDevice === owner.stableId);
   if (sameDevice) return anonymousUserOn(agent.nameOf(sameDevice.id));
-  const grant = grantFor(settingsOf(agent.state.settings[service]), owner);
+  const grant = grantFor(accessIn(agent.state), owner);
   const name = owner.login || owner.name;
   const grantee = owner.login || owner.tags[0] || owner.name;
   if (grant) return { name, grantee, role: grant.role, account: grant.account ?? '' };

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { remotePort } from '../../api/limits.ts';
 import { apiMethods } from '../../api/proto.ts';
-import { type AccessSettings, accessRoles, service, settingsOf } from '../../model/access.ts';
+import { type AccessSettings, accessIn, accessRoles, service } from '../../model/access.ts';
 import { hostOf, isLoopbackAddress } from '../address.ts';
 import { adminHandlers, requests } from '../admin/requests.ts';
 import { type Guard, guardedServer } from '../guarded-server.ts';
@@ -93,10 +93,10 @@ export class RemoteAccess {
   async #run(): Promise<void> {
     const { agent } = this.#options.admin;
     /** Returns the settings version and the IP address to listen on. The address is empty if nobody has access. */
-    const situation = () => {
-      const settings = agent.state.settings[service];
-      return { ip: this.#addressFor(settingsOf(settings)), version: settings?.version };
-    };
+    const situation = () => ({
+      ip: this.#addressFor(accessIn(agent.state)),
+      version: agent.state.settings[service]?.version,
+    });
     let former: ReturnType<typeof situation> = { ip: '', version: undefined };
     while (!this.#isClosed) {
       const { ip, version } = situation();

@@ -1,10 +1,12 @@
 // The browsers that are signed in to this member's page (docs/decisions/0033-notebooks-and-sign-in.md). A user gets a code in her login, and
 // her browser trades it for a session. Only hashes of both are kept.
+
 import { hash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { SerialQueue } from '../../host/serial.ts';
-import { settingsOf as accessIn } from '../../model/access.ts';
+import { settingsIn as accessIn } from '../../model/access.ts';
+import { ifReadable } from '../../model/section.ts';
 import { hasExpired, settingsIn, type User } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { readIfThere, writeDurably } from '../storage/durable-file.ts';
@@ -59,7 +61,7 @@ export class SignIns {
     agent.listen(() => {
       if (seen === this.#versions()) return;
       seen = this.#versions();
-      this.#forgetEnded();
+      ifReadable(() => this.#forgetEnded());
     });
   }
 
@@ -104,14 +106,14 @@ export class SignIns {
   #userIn(secrets: readonly Secret[], text: string, nowMs: number): User | undefined {
     const wanted = digestOf(text);
     const found = secrets.find(({ digest, untilMs }) => digest === wanted && nowMs < untilMs);
-    const user = found && this.#users().find(each => ownerOf(each) === found.owner);
+    const user = found && ifReadable(() => this.#users())?.find(each => ownerOf(each) === found.owner);
     return user && !hasExpired(user, this.#agent.wallMs) ? user : undefined;
   }
 
   /** Those who may be signed in. */
   #users(): readonly User[] {
     const { state } = this.#agent;
-    return accessIn(state.settings.access).networks.length > 0 ? (settingsIn(state)?.users ?? []) : [];
+    return accessIn(state).networks.length > 0 ? settingsIn(state).users : [];
   }
 
   #versions(): string {

@@ -5,6 +5,7 @@ import { conflictText, enforcedBlockerOf } from '../../model/claims.ts';
 import { oneLine } from '../../model/one-line.ts';
 import type { OperationKind, OperationOf, OperationStep } from '../../model/operations.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
+import { ifReadable } from '../../model/section.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { OperationContext, OperationStepOf, Sequence } from '../../operations/operation.ts';
 import { dayMs, StepFailure } from '../../operations/operation.ts';
@@ -82,7 +83,7 @@ class Run {
   }
 
   #isCancellable(operation: Running): boolean {
-    return whyNotCancellable(this.#agent.view(), operation) === undefined;
+    return ifReadable(() => whyNotCancellable(this.#agent.view(), operation) === undefined) ?? false;
   }
 
   async #begin(operation: Running): Promise<boolean> {

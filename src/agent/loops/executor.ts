@@ -8,6 +8,7 @@ import type { slurmIntegration } from '../../integrations/slurm/slurm.ts';
 import { problemBytesMax, reportListMax } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { failedWith } from '../../model/report.ts';
+import { isUnreadable } from '../../model/section.ts';
 import { messageOf, unexpected } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -145,7 +146,10 @@ export class Executor {
     const { token = 0 } =
       assignments.find(each => each.service === service && each.role === role && each.node === self.id) ?? {};
     const known = this.#reports.length > 0 ? this.#reports : [{ service, role, token, step: '' }];
-    return known.map(each => ({ ...each, ...failedWith(unexpected(messageOf(error))) }));
+    return known.map(each => ({
+      ...each,
+      ...failedWith(isUnreadable(error) ? error : unexpected(messageOf(error))),
+    }));
   }
 
   #publish(next: readonly ServiceReport[]): void {

@@ -7,6 +7,7 @@ import { SerialQueue } from '../../host/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { decidePhases } from '../../model/availability.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { ifReadable } from '../../model/section.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
 import { endedEvacuations } from '../../model/state/drains.ts';
@@ -158,14 +159,15 @@ export class ServiceReconciler {
   #pending(): readonly Decision[] {
     const { controllers } = this.#context.options;
     const view = this.view();
-    return [
-      ...controllers.flatMap(controller => controller.decide?.(view) ?? []),
-      ...decidePhases(view, controllers),
-      ...decideRebootDrains(view),
-      ...decideStorageMove(view),
-      ...decideDepartures(view),
-      ...decideUpgrade(view, controllers),
+    const deciders = [
+      ...controllers.map(controller => () => controller.decide?.(view)),
+      () => decidePhases(view, controllers),
+      () => decideRebootDrains(view),
+      () => decideStorageMove(view),
+      () => decideDepartures(view),
+      () => decideUpgrade(view, controllers),
     ];
+    return deciders.flatMap(decide => ifReadable(decide) ?? []);
   }
 
   /** Stops all cluster services on this machine and removes their keys and settings. */

@@ -18,6 +18,7 @@ import type { Finding } from '../../model/problems/finding.ts';
 import { isAlarm } from '../../model/problems/finding.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { faultOf, reportText } from '../../model/report.ts';
+import { ifReadable } from '../../model/section.ts';
 import { sitesOf } from '../../model/sites.ts';
 import { statusIn } from '../../model/statuses.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -148,7 +149,7 @@ function availabilityOf({ options: { controllers } }: Agent, view: ClusterView, 
     drainPhase,
     workLeft: drainPhase === 'drained' ? [] : workLeft(view, controllers, node).map(({ text }) => text),
     disruptions: disruptions(view, controllers, node).map(({ text }) => text),
-    dataFolders: foldersOn(view, node.name).map(pathOf),
+    dataFolders: ifReadable(() => foldersOn(view, node.name).map(pathOf)) ?? [],
   };
 }
 

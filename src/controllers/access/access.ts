@@ -1,6 +1,6 @@
 // The access controller: checks the settings that give people access over the tailnet. src/agent/http/callers.ts applies them.
 import { entriesOf } from '../../host/getent.ts';
-import { type AccessSettings, service, settingsFrom, settingsOf } from '../../model/access.ts';
+import { type AccessSettings, service, settingsFrom, settingsIn } from '../../model/access.ts';
 import type { Controller } from '../../reconcile/controller.ts';
 
 export const accessController = {
@@ -9,7 +9,7 @@ export const accessController = {
     async validate(host, view, wanted) {
       const after = settingsFrom(wanted);
       if ('refused' in after) return after;
-      const before = settingsOf(view.settings[service]);
+      const before = settingsIn(view);
       // An unknown account is not an error: after a restore, this member may not have created the account yet.
       const accounts = after.entries.flatMap(({ account }) => account ?? []);
       const known = new Set((await entriesOf(host, 'passwd', accounts)).map(([name = '']) => name));

@@ -83,7 +83,7 @@ export function restoreRequests(
     async 'backup.restore'(host, { version, operation, uid, ...request }) {
       const input = async () => {
         const view = await viewAt(host, version);
-        const affected = (usersIn(view)?.users ?? []).filter(
+        const affected = usersIn(view).users.filter(
           ({ home }) =>
             uid === 0 && (`${request.path}/`.startsWith(`${home}/`) || home.startsWith(`${request.path}/`)),
         );

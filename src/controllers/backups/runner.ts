@@ -64,7 +64,7 @@ export async function repositoryOf(host: Host, view: ClusterView): Promise<Repos
 /** @throws Error */
 function sourceIn(view: ClusterView): Shared {
   if (storageInUse(view) === 'none') throw new Error(problemText('backup-not-shared'));
-  if (homeSettingsIn(view)?.move?.stage === 'copying')
+  if (homeSettingsIn(view).move?.stage === 'copying')
     throw new Error('the files are moving to another storage');
   return sharedIn(view);
 }

@@ -70,8 +70,8 @@ export function summaryOf(view: ClusterView): {
   const failure = standingFailure(view, 'failed', 'done');
   const failedCheck = checkFailure(view);
   const { omitted = '' } = recordOf(view, 'done')?.fields ?? {};
-  const elsewhere = (userSettingsIn(view)?.users ?? [])
-    .filter(({ home }) => !isShared(home))
+  const elsewhere = userSettingsIn(view)
+    .users.filter(({ home }) => !isShared(home))
     .map(({ name }) => name);
   const problems = [
     failure && newProblem('backup-failed', { cause: String(failure.fields.text) }),

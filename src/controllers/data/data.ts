@@ -88,9 +88,7 @@ class DataRole implements RoleGroup {
   }
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
-    const folders = settingsIn(view)?.folders;
-    // This version of ClusterOS cannot read the settings, so change nothing.
-    if (!folders) return [];
+    const { folders } = settingsIn(view);
     await ensureDataFolder(host);
     const report = readyReport(service, this.name);
     const isTidy = await this.#takeAwayOthers(host, view);

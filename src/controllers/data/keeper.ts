@@ -117,7 +117,7 @@ export class FolderKeeper {
       const problem = problemOf(folder, error);
       const isEarly = (this.#failure?.count ?? quietFailures) < quietFailures && isOfMember(folder);
       const isComing = error instanceof Waiting || problem.code === 'data-unserved' || isEarly;
-      const isNew = !this.#hasWorked && settingsIn(view)?.added.includes(folder.name);
+      const isNew = !this.#hasWorked && settingsIn(view).added.includes(folder.name);
       if (!isNew) return { stage: 'away', problem };
       return { stage: isComing ? 'coming' : 'failed', problem };
     }

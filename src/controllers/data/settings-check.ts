@@ -4,7 +4,6 @@ import {
   type Inspection,
   isOfMember,
   nextPort,
-  noData,
   pathOf,
   settingsFrom,
   settingsIn,
@@ -16,7 +15,7 @@ import { isIpv4 } from '../../model/home.ts';
 import { oneLine } from '../../model/one-line.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
 import { listed } from '../../model/text.ts';
-import { noUsers, settingsIn as userSettingsIn } from '../../model/users.ts';
+import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { SettingsValidator } from '../../reconcile/controller.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
@@ -34,7 +33,7 @@ export const settingsValidator = ({ counterparts }: Pick<Context, 'counterparts'
   async validate(_host, view, wanted, context) {
     const given = settingsFrom(wanted);
     if ('refused' in given) return given;
-    const before = settingsIn(view) ?? noData;
+    const before = settingsIn(view);
     const removed = before.folders.filter(each => !given.folders.some(other => isSame(each, other)));
     const changes = removed.map(each => `remove ${pathOf(each)}. Its files stay in ${each.source}`);
     const disruptions = await Promise.all(removed.map(each => removalText(view, counterparts, each)));
@@ -108,7 +107,7 @@ async function examine(
     counterparts,
     contents.owners.map(({ uid }) => String(uid)),
   );
-  const people = { cluster: userSettingsIn(view) ?? noUsers, survey };
+  const people = { cluster: userSettingsIn(view), survey };
   return { disk, lines: [...contentsLines(contents, people), ...remarks] };
 }
 

@@ -13,7 +13,7 @@ import type { StoragePolicy } from '../../integrations/nftables/storage-rules.ts
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { dataFoldersIn, foldersOn, isOfMember, sourceOf } from '../../model/data.ts';
-import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
+import { service, settingsFrom, settingsIn } from '../../model/firewall.ts';
 import { isIpv4, nfsPort } from '../../model/home.ts';
 import { keeperStatus } from '../../model/namespaces.ts';
 import { notebookPorts } from '../../model/notebooks.ts';
@@ -50,11 +50,11 @@ export function firewallController({ ports }: Pick<Context, 'ports'>) {
 const settings: SettingsValidator = {
   onEveryMember: true,
   async validate(_host, view, wanted) {
-    const before = settingsOf(view.settings[service]);
+    const before = settingsIn(view);
     const after = settingsFrom(wanted);
 
     if ('refused' in after) return after;
-    const was = new Set(before?.trustedNetworks);
+    const was = new Set(before.trustedNetworks);
     const is = new Set(after.trustedNetworks);
     const changes = [
       ...[...is.difference(was)].map(each => `${each} can reach every port on the machines`),
@@ -154,11 +154,11 @@ class FirewallRole implements RoleGroup {
       // Without a tailnet, a member with several interfaces can connect from any of its addresses.
       members: hasTailnet ? members : [...members, ...otherAddresses],
       otherAddresses,
-      trustedNetworks: settingsIn(view)?.trustedNetworks ?? [],
+      trustedNetworks: settingsIn(view).trustedNetworks,
       guarded: [...ports, ...helperPorts],
       reserved: ports.filter(({ protocol }) => protocol === 'tcp').map(({ number }) => number),
       daemonIds: [0, Number(this.#slurmId ?? 0)],
-      userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
+      userIds: userSettingsIn(view).users.map(({ uid }) => uid),
       ...((canRun(own, 'k3s') || coordinatorOf(view)) && {
         kubernetes: kubernetesPolicy(view, ownIp, this.#agentPorts),
       }),

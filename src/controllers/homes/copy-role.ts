@@ -68,6 +68,7 @@ export class CopyRole implements RoleGroup {
   readonly #offer = new CopyOffer();
   #hasCopy = false;
   #needsPassSoon = false;
+  #isMigrated = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -103,9 +104,11 @@ export class CopyRole implements RoleGroup {
   }
 
   async pass(host: Host, first: ClusterView): Promise<readonly ServiceReport[]> {
-    const hasEverHadCopies = usesReplicas(first) || first.storage.version > 0;
+    const hasEverHadCopies = first.storage.version > 0 || usesReplicas(first);
     if (!hasEverHadCopies) return [];
     await host.ensureFolder(runFolder, { mode: 0o700 });
+    if (!this.#isMigrated) for (const resource of resourcesOf(host)) await resource.migrate();
+    this.#isMigrated = true;
     const { view, waiting } = await this.#runSteps(host, first);
     const replicas = ownReplicas(host, view);
     this.#hasCopy = replicas.length > 0;

@@ -52,7 +52,7 @@ const homeOf = ({ name }: People[number]) => `${homesFolder}/${name}`;
 
 /** The cluster's own list decides about the names and the IDs that it has ever had. */
 function mayHaveHome(view: ClusterView, { name, uid }: People[number]): boolean {
-  const { issued = {} } = settingsIn(view) ?? {};
+  const { issued } = settingsIn(view);
   return (
     accountName.safeParse(name).success &&
     isPerson(uid) &&

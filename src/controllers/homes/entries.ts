@@ -33,7 +33,7 @@ const parents = [sharedFolder, homesFolder, projectsFolder];
 
 /** Pure. */
 export function wantedFolders(view: ClusterView): readonly WantedFolder[] {
-  const { users = [], projects = [], groups = [] } = userSettingsIn(view) ?? {};
+  const { users, projects, groups } = userSettingsIn(view);
   const hasKubernetes = view.assignments.some(({ service, role }) => service === k3s && role === 'server');
   const services =
     storageInUse(view) === 'none' ? [] : [probeFolder, ...(hasKubernetes ? [volumesFolder] : [])];
@@ -55,7 +55,7 @@ export function wantedFolders(view: ClusterView): readonly WantedFolder[] {
 
 /** Whether people's folders are about to arrive with their files. */
 const areArriving = (view: ClusterView) =>
-  settingsIn(view)?.move?.stage === 'copying' ||
+  settingsIn(view).move?.stage === 'copying' ||
   runningOperations(view, 'restore').some(({ steps }) =>
     steps.some(({ name, state }) => name === 'files' && state !== 'done'),
   );

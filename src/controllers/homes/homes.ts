@@ -92,7 +92,7 @@ function moveTo(
           path: ['storage'],
         };
   const from = move?.from ?? storage;
-  const hasFiles = from !== 'none' || Object.keys(userSettingsIn(view)?.issued ?? {}).length > 0;
+  const hasFiles = from !== 'none' || Object.keys(userSettingsIn(view).issued).length > 0;
   return from !== to && hasFiles ? { from, stage: 'preparing', by: '' } : undefined;
 }
 
@@ -135,7 +135,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     const given = settingsFrom(wanted);
     if ('refused' in given) return given;
     const { storage, moveFiles } = given;
-    const before = settingsIn(view) ?? noStorage;
+    const before = settingsIn(view);
     const able = ableMembers(view, context?.packages);
     const refused =
       storage === before.storage
@@ -156,7 +156,7 @@ export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>)
     if (storage === 'replicated' && able.length === 1)
       changes.push('there will be only one copy, because only one machine can store it');
     if (move) changes.push(problemText('originals-kept'));
-    for (const { name, home } of userSettingsIn(view)?.users ?? [])
+    for (const { name, home } of userSettingsIn(view).users)
       if (!isShared(home)) changes.push(`the home of ${name} stays in ${home}`);
     const validated = { settings: after, changes, disruptions: disruptionsOf(view, before, after) };
     if (move?.stage !== 'preparing' || context?.isRestored) return validated;

@@ -34,7 +34,7 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
   const ours = [...parents, stagingFolder, volumesFolder, modulesFolder];
   const others = (await listed(sharedFolder)).filter(path => !ours.includes(path));
   const folders = (await Promise.all(parents.map(listed))).flat();
-  const { issued = {} } = userSettingsIn(view) ?? {};
+  const { issued } = userSettingsIn(view);
   const entries = await entriesAt(host, folders);
   const isIssued = (path: string) => {
     const entry = entries.get(path);
@@ -43,7 +43,7 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
   };
   const modules = await listed(modulesFolder);
   // A move that turns back has itself brought whatever the shared storage had.
-  if (settingsIn(view)?.move?.isReturn && (await listed(sharedFolder)).includes(stagingFolder))
+  if (settingsIn(view).move?.isReturn && (await listed(sharedFolder)).includes(stagingFolder))
     return [...others, ...folders, ...modules];
   const [foreign] = [...others, ...folders.filter(path => !isIssued(path))];
   if (foreign !== undefined) throw folderInUse(`${foreign} is not from this cluster`, 'move');
@@ -74,7 +74,7 @@ export async function clearMountPoint(host: Host, view: ClusterView): Promise<vo
     const name = new Date(view.wallMs).toISOString().replaceAll(':', '');
     await host.rename(
       sharedFolder,
-      `${formerFolder}/${name}${settingsIn(view)?.moveFiles ? pendingSuffix : ''}`,
+      `${formerFolder}/${name}${settingsIn(view).moveFiles ? pendingSuffix : ''}`,
     );
   }
   await host.ensureFolder(sharedFolder, { mode: 0o755 });

@@ -54,8 +54,6 @@ export class MountRole implements RoleGroup {
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const settings = settingsIn(view);
-    // This version of ClusterOS cannot read the settings, so change nothing.
-    if (!settings) return [];
     const report = await this.#reconcile(host, view, settings).catch((error): Partial<ServiceReport> => {
       if (error instanceof Waiting) return { state: 'starting', step: 'mount', detail: error.message };
       return { ...failedWith(error), step: 'mount' };
@@ -72,7 +70,7 @@ export class MountRole implements RoleGroup {
     view: ClusterView,
     { storage: wanted, move, moveFiles }: HomeSettings,
   ): Promise<Partial<ServiceReport>> {
-    const storage = storageInUse(view) ?? wanted;
+    const storage = storageInUse(view);
     const isLocal = storage === 'none';
     const settingsVersion = view.settings[service]?.version ?? 0;
 
@@ -118,7 +116,7 @@ export class MountRole implements RoleGroup {
     wanted: string,
     mustBeIdle: boolean,
   ): Promise<Partial<ServiceReport>> {
-    const storage = storageInUse(view) ?? 'none';
+    const storage = storageInUse(view);
     try {
       if (storage !== 'none') await mount(host, view, storage, this.#memory);
       await this.#entries.keep(host, view);

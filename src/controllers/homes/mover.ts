@@ -62,7 +62,7 @@ export class Mover {
   async advance(host: Host, view: ClusterView): Promise<Progress | undefined> {
     const task = new Task(host, 'move');
     const [folder] = await pendingFolders(host);
-    const { move, storage } = settingsIn(view) ?? {};
+    const { move, storage } = settingsIn(view);
     const { version = 0 } = view.settings[service] ?? {};
     const isChosen = move?.stage === 'copying' && move.by === view.self.id && this.movedVersion !== version;
     const { source, attempt } = await attemptOf(task);

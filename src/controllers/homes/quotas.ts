@@ -11,7 +11,7 @@ import { capacityGib, growthLimitGib } from '../../model/placement.ts';
 import type { Problem } from '../../model/problems/catalogue.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import type { InputOf, WantedFolder } from '../../model/tasks.ts';
-import { noUsers, quotaBytes, settingsIn } from '../../model/users.ts';
+import { quotaBytes, settingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 
 /** The share of the storage that one person or one folder gets without a quota. Her inodes, of 512 bytes each, may take another tenth. */
@@ -26,7 +26,7 @@ type Limits = Omit<InputOf<'set-quotas'>, 'volume' | 'top'>;
 
 /** Pure. @param areOff set while files arrive from a backup or another storage, which no quota may stop */
 export function limitsOf(view: ClusterView, folders: readonly WantedFolder[], areOff: boolean): Limits {
-  const { users, projects, groups } = settingsIn(view) ?? noUsers;
+  const { users, projects, groups } = settingsIn(view);
   const capacity = areOff ? 0 : capacityGib(view) * 2 ** 30;
   const usual = Math.floor(defaultShare * capacity);
   const bytesOf = (owner: { readonly quota?: string | undefined } | undefined) =>

@@ -96,7 +96,7 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders, con
     async pass(host, view) {
       const own = managedNode(view);
       if (!own) return [];
-      const { users = [] } = settingsIn(view) ?? {};
+      const { users } = settingsIn(view);
       const present = await withTheirId(host, users);
       const isWaiting =
         present.length < users.length &&

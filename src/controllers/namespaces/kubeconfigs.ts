@@ -43,7 +43,7 @@ export class Kubeconfigs implements RoleGroup {
     const keeper = coordinatorOf(view)?.member;
     const { credentialsId, kubernetesVersion } = keeperStatus(keeper);
     // One member is enough for a home that all of them see.
-    const users = (settingsIn(view)?.users ?? []).filter(
+    const users = settingsIn(view).users.filter(
       ({ home }) => keeper?.id === view.self.id || storageInUse(view) === 'none' || !isShared(home),
     );
     // A restore leaves a file alone that exists, and hers may have other clusters.

@@ -9,7 +9,7 @@ import { k3sBranchOf } from '../../integrations/k3s/view.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { oneLine } from '../../model/one-line.ts';
 import { lacksPackages, namesFor, packagesShape, service, settingsIn } from '../../model/packages.ts';
-import { newProblem, problemText } from '../../model/problems/catalogue.ts';
+import { newProblem } from '../../model/problems/catalogue.ts';
 import { mpiPackages } from '../../model/releases.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf } from '../../model/service-error.ts';
@@ -81,11 +81,11 @@ function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
       const own = view.nodes.find(({ id }) => id === view.self.id);
       if (settingsVersion === undefined || !own) return [];
       const settings = settingsIn(view);
-      const wanted = namesFor(settings?.packages ?? [], own);
+      const wanted = namesFor(settings.packages, own);
       const goal = JSON.stringify([
         settingsVersion,
         wanted,
-        settings?.gpuDrivers && [view.settings.shares?.version, own.tags],
+        settings.gpuDrivers && [view.settings.shares?.version, own.tags],
       ]);
       const dpkgBefore = await dpkgMark(host);
       const isNew = goal !== last?.goal;
@@ -100,7 +100,6 @@ function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
       const installer = new Installer(host, `${configDir}/packages.json`, onProgress, k3sBranchOf(view));
       let summary = '';
       const apply = async () => {
-        if (!settings) return [problemText('settings-unreadable', { what: 'package settings' })];
         const { release } = settings;
         const ofRelease =
           release && (await useRelease(host, release, `${configDir}/release.json`).catch(messageOf));

@@ -5,14 +5,7 @@ import { partOf } from '../../integrations/apt/guarded.ts';
 import { missingOn, namesOn, planInstall } from '../../integrations/apt/install.ts';
 import { sourceProblem } from '../../integrations/apt/sources.ts';
 import { isHere } from '../../model/drains.ts';
-import {
-  type Entry,
-  namesFor,
-  packagesShape,
-  type ReleaseSource,
-  settingsFrom,
-  settingsIn,
-} from '../../model/packages.ts';
+import { type Entry, namesFor, type ReleaseSource, settingsFrom, settingsIn } from '../../model/packages.ts';
 import type { AnswerTo, RequestOf } from '../../model/requests.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import { placeOf } from '../../model/tags.ts';
@@ -84,7 +77,7 @@ const without = <Item>(items: readonly Item[], others: readonly Item[]) =>
 export const settingsValidator = (counterparts: Counterparts): SettingsValidator => ({
   onEveryMember: true,
   async validate(host, view, wanted) {
-    const before = settingsIn(view) ?? packagesShape.parse({});
+    const before = settingsIn(view);
     const after = settingsFrom(wanted);
     if ('refused' in after) return after;
     const added = without(after.packages, before.packages);

@@ -138,7 +138,7 @@ type Measure = (address: string) => Promise<number | undefined>;
 
 /** Each write waits for all copies. Resolves with 0 if none is far. The result is rounded, so that the report rarely changes. */
 async function farthestCopyMs(view: ClusterView, measure: Measure): Promise<number> {
-  const storage = storageInUse(view) ?? 'none';
+  const storage = storageInUse(view);
   const server = /^(.+):\//.exec(storage)?.[1];
   const copies = storage === 'replicated' ? storageMembers(view) : [];
   const addresses = server

@@ -140,7 +140,7 @@ async function copyOf(
   listFile: string,
   name: string,
 ): Promise<InputOf<'copy-home'>> {
-  const user = settingsIn(view)?.users.find(each => each.name === name);
+  const user = settingsIn(view).users.find(each => each.name === name);
   const account = await formerAccount(host, listFile, name);
   if (!user || !account || !isShared(user.home) || isShared(account.home))
     throw new Error(`${name} has no former home on this machine`);

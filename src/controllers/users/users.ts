@@ -26,7 +26,6 @@ import {
   reusedId,
   settingsFrom,
   settingsIn,
-  settingsOf,
   takenIds,
   type User,
   verifiedFolder,
@@ -94,8 +93,7 @@ export function usersController({
 const settingsValidator = (counterparts: Context['counterparts']): SettingsValidator => ({
   onEveryMember: true,
   async validate(host, view, wanted, context) {
-    const decided = view.settings[service];
-    const before = settingsOf(decided) ?? noUsers;
+    const before = settingsIn(view);
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));
     if ('refused' in after) return after;
@@ -191,7 +189,7 @@ async function matchSudo(host: Host, users: readonly User[]): Promise<void> {
 
 /** False until the shared storage is mounted. */
 async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
-  return (storageInUse(view) ?? 'none') === 'none' || isMounted(host);
+  return storageInUse(view) === 'none' || isMounted(host);
 }
 
 interface Machine {
@@ -272,7 +270,6 @@ async function pass(host: Host, view: ClusterView, machine: Machine): Promise<re
   const failing = (...problems: readonly Problem[]) =>
     report({ state: 'failing', step: 'accounts', problems });
   const wanted = settingsIn(view);
-  if (!wanted) return failing(newProblem('settings-unreadable', { what: 'user settings' }));
   try {
     const { users, problems, renumbering, lacksFolders, clashes } = await matchAll(
       host,

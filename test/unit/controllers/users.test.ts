@@ -5,7 +5,7 @@ import { usersController } from '../../../src/controllers/users/users.ts';
 import { configIn } from '../../../src/model/config.ts';
 import { groupsMax } from '../../../src/model/limits.ts';
 import { reportText } from '../../../src/model/report.ts';
-import { settingsFrom, settingsOf, type UserSettings } from '../../../src/model/users.ts';
+import { settingsFrom, settingsIn, type UserSettings } from '../../../src/model/users.ts';
 import type { ClusterView } from '../../../src/model/view.ts';
 import { MemoryHost } from '../host/memory-host.ts';
 
@@ -101,7 +101,9 @@ function machine(): MemoryHost {
 
 /** Runs one pass with these settings. Without `home`, the homes controller has created the local home folders. */
 async function pass(host: MemoryHost, settings: unknown, home?: unknown) {
-  for (const user of home === undefined ? (settingsOf({ settings })?.users ?? []) : [])
+  for (const user of home === undefined
+    ? settingsIn({ settings: { users: { version: 1, settings } } }).users
+    : [])
     if (user.home.startsWith('/cluster/') && !host.folders.has(user.home)) {
       host.folders.set(user.home, { mode: 0o710, owner: String(user.uid) });
       host.put(`${user.home}/.profile`, '');
@@ -183,7 +185,7 @@ test("an account that the machine already had keeps its own home, and a home in 
 test('reading the stored settings does not assign a new ID to a system group', async () => {
   const stored = settingsFrom({ users: [ada] }, undefined, name => name === 'video');
   const view = { settings: { users: { version: 7, settings: stored } } } as unknown as ClusterView;
-  assert.deepEqual(settingsOf(view.settings.users), stored);
+  assert.deepEqual(settingsIn(view), stored);
 });
 
 test('a new user can log in only once a storage member has created the home folder', async () => {

@@ -18,7 +18,6 @@ import { defaultClassAnnotation, sharedClass, volumePathPattern } from '../tenan
  */
 export async function offerHomeStorage(host: Host, view: ClusterView): Promise<string | undefined> {
   const storage = storageInUse(view);
-  if (storage === undefined) return undefined;
   const present = await textOf(host, files.homeManifest);
   const [provisioner, helper] = storage === 'none' ? [] : await builtInImages(host);
   const isOffered = provisioner !== undefined && helper !== undefined;

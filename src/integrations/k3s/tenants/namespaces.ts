@@ -6,7 +6,6 @@ import { currentTenantsIn, type Tenant } from '../../../model/namespaces.ts';
 import type { Problem } from '../../../model/problems/catalogue.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
-import { settingsIn as usersIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { nodeResources } from '../api/booking.ts';
@@ -84,9 +83,6 @@ export class Namespaces {
    * @throws Waiting, ServiceError
    */
   async keep(view: ClusterView, authority: string): Promise<readonly Problem[]> {
-    // It would look as if everybody had been removed, and all pods would be stopped.
-    if (view.settings.users && !usersIn(view))
-      throw new Waiting('settings', "this version of ClusterOS cannot read the users' settings");
     if (view.nowMs - this.#resyncAtMs >= resyncMs) {
       this.#applied.clear();
       this.#arePoliciesProven = false;

@@ -9,12 +9,12 @@ import type { SerialQueue } from '../../../host/serial.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Context } from '../../../reconcile/definition.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { outputOf } from '../commands.ts';
-import { settingsIn } from '../config/node-resources.ts';
 import {
   asUser,
   awaitAnswer,

@@ -8,11 +8,10 @@ import { firstUserId } from '../../../host/limits.ts';
 import { accountName } from '../../../model/accounts.ts';
 import { isSystemId } from '../../../model/limits.ts';
 import type { ServiceReport } from '../../../model/report.ts';
-import { background } from '../../../model/slurm.ts';
+import { background, settingsIn as slurmSettingsIn } from '../../../model/slurm.ts';
 import { hasExpired, settingsIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { outputOf, squeue } from '../commands.ts';
-import { settingsIn as slurmSettingsIn } from '../config/node-resources.ts';
 import { pidOf, slurmctld } from '../daemons/daemons.ts';
 import { userJobsMax } from '../limits.ts';
 import { files, folders, newcomerPrefix } from '../names.ts';
@@ -27,7 +26,7 @@ const intervalMs = 300_000;
 /** Whether there is a limit that only the accounting can enforce. */
 export const hasLimits = (view: ClusterView): boolean =>
   slurmSettingsIn(view).maxGpusPerUser !== undefined ||
-  (settingsIn(view)?.users ?? []).some(each => (each.maxJobs ?? each.maxCores ?? each.maxGpus) !== undefined);
+  settingsIn(view).users.some(each => (each.maxJobs ?? each.maxCores ?? each.maxGpus) !== undefined);
 
 const sacctmgr = (host: Host, ...args: readonly string[]) =>
   outputOf(host, `"sacctmgr ${args.slice(0, 3).join(' ')}"`, [
@@ -107,7 +106,7 @@ async function addAssociations(host: Host, people: ReadonlySet<string>): Promise
 }
 
 async function matchAssociations(host: Host, view: ClusterView, people: ReadonlySet<string>): Promise<void> {
-  const { users = [] } = settingsIn(view) ?? {};
+  const { users } = settingsIn(view);
   const policy = {
     maxGpus: slurmSettingsIn(view).maxGpusPerUser,
     shardsPerCard: shardsPerCardIn(view),
@@ -166,7 +165,7 @@ export function regularAssociations() {
   let accountingVersion = 0;
   return async (host: Host, view: ClusterView, { token }: ServiceReport): Promise<Partial<ServiceReport>> => {
     const { version = 0 } = view.settings.users ?? {};
-    const { users = [] } = settingsIn(view) ?? {};
+    const { users } = settingsIn(view);
     const goal = JSON.stringify({
       token,
       pid: await pidOf(host, slurmctld),

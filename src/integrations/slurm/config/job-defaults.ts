@@ -2,9 +2,9 @@
 // tightest of them. Pure.
 import { sharesOf } from '../../../model/division.ts';
 import type { SlurmSettings } from '../../../model/slurm.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { service } from '../names.ts';
-import { settingsIn } from './node-resources.ts';
 
 /** Default memory per CPU, in MiB, unless a machine has less. */
 const memoryPerCpuMibMax = 1024;

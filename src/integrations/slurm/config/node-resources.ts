@@ -1,24 +1,10 @@
 // Reads the SLURM settings, and computes the features of a machine that jobs and partitions can require. Pure.
 
-import { problemText } from '../../../model/problems/catalogue.ts';
 import type { Partition, SlurmSettings } from '../../../model/slurm.ts';
-import { refusalOf, settingsOf } from '../../../model/slurm.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
-import { service } from '../names.ts';
 import { partitionsOf, selectsNodes } from './partitions.ts';
-
-export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSettings {
-  return settingsOf(settings[service]);
-}
-
-/** Why this node cannot read the settings in the cluster state; undefined when it can. */
-export function unreadableSettings({ settings }: ClusterView): string | undefined {
-  const decided = settings[service];
-  const refusal = decided && refusalOf(decided);
-  if (!refusal) return undefined;
-  return problemText('slurm-settings-unreadable', { version: decided.version, why: refusal });
-}
 
 /** The SLURM feature that assigns a machine to a partition. */
 export function partitionFeature({ name }: Pick<Partition, 'name'>): string {

@@ -10,6 +10,7 @@ import {
   fifoLine,
   type SlurmSettings,
   settingsFrom,
+  settingsIn,
 } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
 import { countText } from '../../../model/text.ts';
@@ -26,7 +27,6 @@ import {
 } from '../plan/candidates.ts';
 import { faultIn } from './conf-check.ts';
 import { confines } from './node-conf.ts';
-import { settingsIn, unreadableSettings } from './node-resources.ts';
 import { partitionsOf, type SlurmPartition } from './partitions.ts';
 import { ownKeyIn, slurmConfText } from './slurm-conf.ts';
 
@@ -113,8 +113,7 @@ export function pendingAccounting(view: ClusterView): Decision[] {
   const settings = settingsIn(view);
   const holder = controllerNode(view);
   const { pending, ...accounting } = settings.accounting;
-  if (!pending || !holder || !canAccount(holder) || !isControllerReady(view) || unreadableSettings(view))
-    return [];
+  if (!pending || !holder || !canAccount(holder) || !isControllerReady(view)) return [];
   return [
     {
       kind: 'configure',

@@ -8,7 +8,7 @@ import { waitUntil } from '../../../host/wait-until.ts';
 import { hasJoined, reportOf } from '../../../model/joins.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
 import { ServiceError } from '../../../model/service-error.ts';
-import { plainSettings } from '../../../model/slurm.ts';
+import { plainSettings, settingsIn } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
@@ -22,7 +22,7 @@ import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
 import { jobDefaultsIn } from '../config/job-defaults.ts';
 import { confines, hasNamespaces, operatorLines } from '../config/node-conf.ts';
-import { failoverMs, settingsIn, unreadableSettings } from '../config/node-resources.ts';
+import { failoverMs } from '../config/node-resources.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
 import { killDaemon, pidOf, slurmctld, startLimitOf } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
@@ -81,8 +81,6 @@ export async function missingControllerStep(
   if (paused) return paused;
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
-  const unreadable = unreadableSettings(view);
-  if (unreadable !== undefined) return waiting('slurmctld', unreadable);
   const ownsState = (await takenBy(host, takenFile)) >= assignment.token;
   const { wanted, plain } = await confsFor(host, view, ownsState);
   const start = (conf: string, fallback: string, saved = false) =>

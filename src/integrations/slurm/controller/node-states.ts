@@ -4,6 +4,7 @@
 
 import type { Host } from '../../../host/host.ts';
 import { isShuttingDown } from '../../../model/drains.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import { ageMsOf, type Clocks } from '../../../model/time.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import {
@@ -15,7 +16,7 @@ import {
   scontrol,
   squeue,
 } from '../commands.ts';
-import { partitionFeature, settingsIn } from '../config/node-resources.ts';
+import { partitionFeature } from '../config/node-resources.ts';
 import { partitionsOf, selectsNodes } from '../config/partitions.ts';
 import { nodeJobsMax } from '../limits.ts';
 import { keepNodeTable } from '../submission/tables.ts';

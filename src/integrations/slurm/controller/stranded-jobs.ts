@@ -2,9 +2,9 @@
 import type { Host } from '../../../host/host.ts';
 import { newProblem, type Problem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import { someOf } from '../../../model/text.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
-import { settingsIn } from '../config/node-resources.ts';
 import { jobsShownMax, slurmdAnswerTimeoutMs } from '../limits.ts';
 import { workerPort } from '../names.ts';
 import { jobsOn } from './node-states.ts';

@@ -32,7 +32,7 @@ export function submitterWatch(counterparts: Counterparts) {
       name,
       reports.find(each => each.service === 'users')?.settingsVersion,
     ]);
-    const expired = (settingsIn(view)?.users ?? []).filter(user => hasExpired(user, view.wallMs));
+    const expired = settingsIn(view).users.filter(user => hasExpired(user, view.wallMs));
     const goal = JSON.stringify([view.settings.users?.version, states, expired.length]);
     if (goal === last.goal && view.nowMs - last.atMs < intervalMs) return;
     const uids = () => [

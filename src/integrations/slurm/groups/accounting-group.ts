@@ -6,6 +6,7 @@ import type { SerialQueue } from '../../../host/serial.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import { failedWith } from '../../../model/report.ts';
 import { messageOf, unexpected } from '../../../model/service-error.ts';
+import { settingsIn } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
@@ -23,7 +24,6 @@ import { regularCatchUps } from '../accounting/catch-up.ts';
 import { assignmentMark, mariadbd } from '../accounting/database.ts';
 import { newcomersOn, regularAssociations } from '../accounting/fair-share.ts';
 import { Registration } from '../accounting/registration.ts';
-import { settingsIn, unreadableSettings } from '../config/node-resources.ts';
 import { takenBy } from '../controller/controller.ts';
 import { pidOf, pidsOf, slurmctld, slurmdbd } from '../daemons/daemons.ts';
 import { accountsWriteMs } from '../limits.ts';
@@ -78,8 +78,6 @@ export class AccountingGroup implements RoleGroup {
   async pass(host: Host, view: ClusterView, onReport: OnReport): Promise<readonly ServiceReport[]> {
     const controller = controllerAssignment(view);
     const isController = controller?.node === view.self.id;
-    // If this agent cannot read the settings, it cannot tell whether accounting is enabled, so leave accounting unchanged.
-    if (isController && unreadableSettings(view) !== undefined) return [];
     // Leave the shutdown to `endServing`, which stops the daemons in the right order and dumps the accounting data before it stops the
     // database.
     const isFormerController = !isController && (await pidOf(host, slurmctld)) !== undefined;

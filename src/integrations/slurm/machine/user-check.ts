@@ -60,7 +60,7 @@ export function userWatch(counterparts: Counterparts): Check {
       if (answer !== undefined)
         found = await differences(
           host,
-          answer.filter(({ uid }) => !(uid in (settingsIn(view)?.issued ?? {}))),
+          answer.filter(({ uid }) => !(uid in settingsIn(view).issued)),
           [controller.name, view.self.name],
         );
     }

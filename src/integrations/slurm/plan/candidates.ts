@@ -3,7 +3,7 @@ import { isEvacuating } from '../../../model/drains.ts';
 import { reportOf } from '../../../model/joins.ts';
 import type { Problem } from '../../../model/problems/catalogue.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
-import { settingsOf, wantsAccounting } from '../../../model/slurm.ts';
+import { settingsIn, wantsAccounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
@@ -64,7 +64,7 @@ export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   );
   const servers = all.every(isLaptop) ? all : all.filter(node => !isLaptop(node));
   // A machine with MySQL cannot get MariaDB, and the accounting would stop while it is the controller.
-  const needsAccounting = wantsAccounting(settingsOf(view.settings[service])) && servers.some(canAccount);
+  const needsAccounting = wantsAccounting(settingsIn(view)) && servers.some(canAccount);
   const able = needsAccounting ? servers.filter(canAccount) : servers;
   const present = able.filter(node => node.state === 'alive' && !isEvacuating(node));
   const newest = present

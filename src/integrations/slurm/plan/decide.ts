@@ -4,7 +4,7 @@ import { isEvacuating } from '../../../model/drains.ts';
 import { joinsOf, reportOf } from '../../../model/joins.ts';
 import { failoverSecondsDefault } from '../../../model/limits.ts';
 import { faultOf } from '../../../model/report.ts';
-import { settingsOf, wantsAccounting } from '../../../model/slurm.ts';
+import { settingsIn, wantsAccounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
@@ -62,7 +62,7 @@ function canReplace(
     report?.state === 'released' ||
     isEvacuating(holder) ||
     (isLaptop(holder) && !isLaptop(node)) ||
-    (wantsAccounting(settingsOf(settings[service])) && !canAccount(holder) && canAccount(node)) ||
+    (wantsAccounting(settingsIn({ settings })) && !canAccount(holder) && canAccount(node)) ||
     // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(faultOf(report)));

@@ -42,6 +42,6 @@ export function sharedFoldersText(storage: string, mounts: readonly Mount[]): st
 }
 
 export async function keepSharedFolders(host: Host, view: ClusterView): Promise<void> {
-  const text = sharedFoldersText(storageInUse(view) ?? 'none', await readMounts(host));
+  const text = sharedFoldersText(storageInUse(view), await readMounts(host));
   await keepFiles(host, { [files.sharedFolders]: text });
 }

@@ -55,11 +55,9 @@ for (const [value, why] of refusals)
     assert.match(read.refused, why);
     // An unknown name may come from a newer agent (test/unit/compatibility).
     if (read.refused.includes('unknown setting')) return;
-    assert.deepEqual(
-      settingsIn({ settings: { k3s: { version: 1, settings: value } } }),
-      defaultSettings,
-      'invalid settings in the log count as defaults',
-    );
+    assert.throws(() => settingsIn({ settings: { k3s: { version: 1, settings: value } } }), {
+      reason: 'settings-unreadable',
+    });
   });
 
 async function validated(bench: K3sBench, wanted: unknown) {

@@ -187,6 +187,6 @@ test('unreadable settings close no namespace', async () => {
   const view = viewWith(viewOf({ users: 'of a later version' }));
   await assert.rejects(
     new Namespaces(objectClient('/nonexistent')).keep(view, ''),
-    /cannot read the users' settings/,
+    /cannot read the users settings/,
   );
 });

@@ -10,7 +10,7 @@ import { decideSlurm } from '../../../../src/integrations/slurm/plan/decide.ts';
 import type { Capability } from '../../../../src/model/facts.ts';
 import { newProblem } from '../../../../src/model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../../src/model/report.ts';
-import { settingsOf } from '../../../../src/model/slurm.ts';
+import { slurmShape } from '../../../../src/model/slurm.ts';
 import type { ViewNode } from '../../../../src/model/view.ts';
 import { clusterView, viewNode } from '../../model/views.ts';
 import { applied, emptyLog as empty, type LogState as Log } from '../k3s/log-state.ts';
@@ -131,7 +131,7 @@ test('a new cluster turns on accounting if a possible controller can run it, and
     return accountingFromStart(viewOf(empty, 'a', nodes));
   };
   const accountingOf = (capable: readonly string[]) =>
-    settingsOf(decisions(capable).find(each => each.kind === 'configure')).accounting;
+    slurmShape.parse(decisions(capable).find(each => each.kind === 'configure')?.settings).accounting;
   for (const capable of [ids, ['a']]) assert.equal(accountingOf(capable).enabled, true);
   assert.deepEqual(accountingOf([]), { enabled: false, pending: true, keepMonths: 24 });
 });

@@ -218,24 +218,25 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
   const { bench, a } = await readyCluster();
   const present = () => [a.host.pidOf('slurmctld'), a.host.text(controllerConf)];
   const before = present();
-  for (const [change, state, detail] of [
-    [
-      { extra: ['WrongKey=1'] },
-      'ready',
-      /slurmctld rejected the latest settings \(.*unrecognized key: WrongKey\).*clusterctl config edit/,
-    ],
-    [
-      { failoverSeconds: 'red' },
-      'starting',
-      /cannot read the SLURM settings in log entry 40 \(.*failoverSeconds.*\): upgrade ClusterOS/,
-    ],
-  ] as const) {
+  const store = (change: object) => {
     bench.settings = { slurm: { version: 40, settings: { partitions: [main], ...change } } };
-    await bench.settle(a);
-    assert.deepEqual(present(), before);
-    assert.equal(reportOf(a, 'controller').state, state);
-    assert.match(reportText(reportOf(a, 'controller')), detail);
-  }
+  };
+  store({ extra: ['WrongKey=1'] });
+  await bench.settle(a);
+  assert.deepEqual(present(), before);
+  assert.equal(reportOf(a, 'controller').state, 'ready');
+  assert.match(
+    reportText(reportOf(a, 'controller')),
+    /slurmctld rejected the latest settings \(.*unrecognized key: WrongKey\).*clusterctl config edit/,
+  );
+  store({ failoverSeconds: 'red' });
+  const files = () =>
+    bench.nodes.map(({ host }) => [...host.files].filter(([path]) => path.startsWith('/etc')));
+  const filesBefore = structuredClone(files());
+  for (const node of bench.nodes)
+    await assert.rejects(bench.pass(node), /cannot read the slurm settings \(failoverSeconds/);
+  assert.deepEqual(present(), before);
+  assert.deepEqual(files(), filesBefore);
   bench.settings = {};
   await bench.settle(a);
   assert.deepEqual([reportOf(a, 'controller').state, reportText(reportOf(a, 'controller'))], ['ready', '']);
