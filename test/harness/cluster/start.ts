@@ -18,6 +18,8 @@ export interface ClusterOptions extends Partial<LabOptions> {
   readonly packages?: readonly string[];
   /** Set to run `clusterctl init` and the lines of `clusterctl invite`. By default, all hosts get the key and the peers, as from an image. */
   readonly usesCommands?: boolean;
+  /** With `usesCommands`, the package to install instead of this checkout's. */
+  readonly deb?: string;
   /** Set to run the checkout on the members. No host gets the package then. */
   readonly runsCheckout?: boolean;
   /** `path`: one folder of this computer. `replicated` needs `usesCommands` and `ownKernels`. Both add the user. */
@@ -76,7 +78,7 @@ async function install(lab: Lab, options: ClusterOptions): Promise<void> {
   await Promise.all(hosts.map(untilBooted));
   await options.beforeInstall?.(hosts);
   if (options.hasTwoSites) await lab.separate([lab.host('node-a'), lab.host('node-e')], 40);
-  if (options.usesCommands) await Promise.all(hosts.map(host => installDeb(host)));
+  if (options.usesCommands) await Promise.all(hosts.map(host => installDeb(host, options.deb)));
   else if (!options.runsCheckout) await installPackage(hosts, options.accounting ?? false);
   for (const host of hosts) await options.prepare?.(host);
 }

@@ -58,8 +58,10 @@ export async function startAgent(
   t: TestContext,
   flags: readonly string[],
   event = 'agent.started',
+  before: readonly string[] = [],
 ): Promise<{ readonly child: ChildProcess; readonly log: string }> {
-  const child = spawn(program, ['start', ...flags], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const [first = program, ...rest] = [...before, program, 'start', ...flags];
+  const child = spawn(first, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
   const gone = new Promise(resolve => child.once('exit', resolve));
   undoAfter(t, async () => {
     child.kill('SIGKILL');

@@ -1,10 +1,12 @@
 // What is derived from a key. If any of it changes, a cluster cannot open its secrets, or its machines refuse each other.
+
 import { X509Certificate } from 'node:crypto';
 import { issueCredentials } from '../../../src/agent/identity/certificates.ts';
 import { keyIdOf, proofOf } from '../../../src/agent/identity/cluster-keys.ts';
 import { identityFrom, recordSignerOf } from '../../../src/agent/identity/identity.ts';
 import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
 import { confMark } from '../../../src/host/file-text.ts';
+import { accountsInBackup, objectsInBackup, stateInBackup } from '../../../src/model/backup.ts';
 
 /** For a made-up key. */
 export async function derivedValues() {
@@ -19,7 +21,8 @@ export async function derivedValues() {
     authority: [authority.subject, authority.publicKey.export({ format: 'jwk' }).x],
     nodeId: identity.id,
     signature: recordSignerOf(identity).sign('text'),
-    // Not derived, but it is how a machine knows its own files.
+    // These are not derived, but an upgrade or a restore must find them.
     confMark,
+    inBackup: [stateInBackup, accountsInBackup, objectsInBackup],
   };
 }

@@ -1,12 +1,12 @@
 // Lists the names that a script may use: those in docs/reference.md, the options in the help texts, and the keys of `-o json`.
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { marked, type Tokens } from 'marked';
 import { clusterctl } from '../cli/clusterctl.ts';
+import { root } from './fixture.ts';
 import { jsonKeys } from './json-keys.ts';
-
-const root = join(import.meta.dirname, '../../..');
 
 /** The rows of all tables whose first column has this title. test/unit/tidy/reference.test.ts keeps that page true. */
 function rowsOf(title: string): string[][] {
@@ -74,4 +74,13 @@ export function unannounced(former: readonly string[], present: readonly string[
   const gone = former.filter(name => !present.includes(name));
   const announcedGone = gone.filter(name => announced.includes(name));
   return gone.filter(name => !announcedGone.some(each => `${name} `.startsWith(`${each} `)));
+}
+
+/** The text of the upgrade steps of all releases after `version`. */
+export function stepsSince(version: string, changelog: string): string {
+  const later = changelog.slice(0, changelog.indexOf(`\n## ${version}`));
+  return later
+    .split(/^(?=##+ )/m)
+    .filter(part => part.startsWith('### Upgrade steps'))
+    .join('');
 }

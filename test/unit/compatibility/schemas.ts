@@ -5,25 +5,31 @@ import { stored } from './stored.ts';
 
 export type Schema = z.core.JSONSchema.BaseSchema;
 
-/** These do not change what a schema accepts. */
-const annotations = ['$schema', 'description', 'default', 'readOnly'];
+/** These do not change what a schema accepts, or they change with zod's version. */
+const ignoredKeywords = ['description', 'default', 'readOnly', 'pattern'];
 
-/** Adds two keywords for what JSON Schema leaves out: `refinements` counts the checks that are code, and `piped` is the rest of a pipe. */
+/**
+ * Adds keywords for what JSON Schema leaves out. `regexes` has the patterns as we wrote them, `refinements` counts the checks that are
+ * code, and `piped` is the rest of a pipe.
+ */
 export function schemaOf(shape: z.core.$ZodType): Schema {
-  const schema = z.toJSONSchema(shape, {
+  const { $schema: _, ...schema } = z.toJSONSchema(shape, {
     io: 'input',
     unrepresentable: 'any',
     override({ zodSchema, jsonSchema }) {
       const { def } = zodSchema._zod;
-      const refinements = def.checks?.filter(check => check._zod.def.check === 'custom').length;
-      if (refinements) jsonSchema.refinements = refinements;
+      const checks = (def.checks ?? []).map(check => check._zod.def);
+      const regexes = checks.flatMap(check => ('pattern' in check ? String(check.pattern) : []));
+      const refinements = checks.filter(({ check }) => check === 'custom').length;
       const isPipe = def.type === 'pipe' && ![def.in, def.out].some(end => end instanceof z.ZodTransform);
+      if (regexes.length > 0) jsonSchema.regexes = regexes;
+      if (refinements > 0) jsonSchema.refinements = refinements;
       if (isPipe) jsonSchema.piped = schemaOf(def.out);
-      for (const keyword of annotations) delete jsonSchema[keyword];
+      if (jsonSchema.type === 'string') delete jsonSchema.allOf;
+      for (const keyword of ignoredKeywords) delete jsonSchema[keyword];
     },
   });
-  const { $schema: _, ...rest } = schema;
-  return rest;
+  return schema;
 }
 
 export const storedSchemas = (): Record<string, Schema> =>
@@ -69,6 +75,7 @@ function isNarrower(keyword: string, former: Schema, next: Schema): boolean {
   if (/^min/.test(keyword)) return Number(is) > Number(was ?? Number.NEGATIVE_INFINITY);
   if (/^max/.test(keyword)) return Number(is) < Number(was ?? Number.POSITIVE_INFINITY);
   // Nothing can tell whether another pattern is wider. To widen one, put the new one beside it in a union.
+  if (keyword === 'regexes') return (is as string[]).some(regex => ![was].flat().includes(regex));
   return !isDeepStrictEqual(was, is);
 }
 

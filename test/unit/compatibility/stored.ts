@@ -1,4 +1,6 @@
 // Everything that ClusterOS stores, and that a later release must read. docs/reference.md shows this list.
+import { matchesGlob } from 'node:path';
+
 import { z } from 'zod';
 import { restorable } from '../../../src/agent/handlers/state-backup.ts';
 import { clientShape } from '../../../src/agent/handlers/tailnet-keys.ts';
@@ -7,7 +9,7 @@ import { storedShape as keysShape } from '../../../src/agent/identity/key-files.
 import { secretShape as signInShape } from '../../../src/agent/identity/sign-ins.ts';
 import { recordShape as machineShape } from '../../../src/boot/first-boot/identity.ts';
 import { definitionShape } from '../../../src/controllers/data/definition.ts';
-import { noteShape } from '../../../src/controllers/homes/resource.ts';
+import { formerNoteShape, noteShape } from '../../../src/controllers/homes/resource.ts';
 import { createdShape } from '../../../src/controllers/logins/scratch.ts';
 import { changesShape } from '../../../src/controllers/notifications/speaker.ts';
 import { savedShape as nearShape } from '../../../src/controllers/sites/sites.ts';
@@ -28,8 +30,9 @@ import { shareShape } from '../../../src/model/division.ts';
 import { k3sShape } from '../../../src/model/k3s.ts';
 import { specs } from '../../../src/model/operations.ts';
 import { takeover } from '../../../src/model/requests.ts';
-import { stateShape } from '../../../src/model/state/cluster-state.ts';
+import { formerStateShape, stateShape } from '../../../src/model/state/cluster-state.ts';
 import { commands } from '../../../src/model/state/command.ts';
+import { formerCommands } from '../../../src/model/state/migrations.ts';
 import { skippedShape, tasks } from '../../../src/model/tasks.ts';
 import { tokensShape } from '../../../src/reconcile/fencing.ts';
 import { pinShape } from '../../../src/tasks/pins.ts';
@@ -55,6 +58,10 @@ const data = (name: string) => `${dataFolder}/${name}`;
 const etc = (name: string) => `/etc/clusteros/${name}`;
 const queue = (name: string) => `/var/lib/slurm/slurmctld/${name}`;
 
+const migratedCommands = Object.entries(formerCommands).map(([kind, former]) => [
+  kind,
+  z.union([commands[kind as keyof typeof commands], former]),
+]);
 const taskShapes = Object.entries(tasks).map(([kind, task]) => [kind, z.object(task)]);
 
 /** The keys name the recorded schemas, so they never change. */
@@ -62,9 +69,14 @@ export const stored = {
   log: at(
     data('log{,.begun}'),
     'the replicated log, with its commands',
-    anyOf({ ...commands, configuration: configurationShape, session: sessionShape }),
+    anyOf({
+      ...commands,
+      ...Object.fromEntries(migratedCommands),
+      configuration: configurationShape,
+      session: sessionShape,
+    }),
   ),
-  snapshot: at([], 'a snapshot of the cluster state, in the log', stateShape),
+  snapshot: at([], 'a snapshot of the cluster state, in the log', z.union([stateShape, formerStateShape])),
   operations: at([], 'what each kind of operation was asked to do, in the log', anyOf(specs)),
   sections: at(
     [],
@@ -93,6 +105,10 @@ export const stored = {
   identity: at(data('{node.key,epoch}'), 'the identity of this machine, and how often its agent has started'),
   keys: at(data('cluster.keys'), 'the present, former and next cluster keys', keysShape),
   marks: at(data('{found-at-next-start,identity-conflict,reboot,clock}'), 'notes for the next start'),
+  working: at(
+    data('{agent.pid,agent.pid.new,reserve,spare,probe}'),
+    'files that each start of the agent writes again',
+  ),
   members: at(
     data('members{,.damaged-*}'),
     'a cache of the membership table. You can delete it while the agent is stopped',
@@ -100,7 +116,7 @@ export const stored = {
   ),
   oldLogs: at(data('log.{before-recovery-*,given-up-*.json}'), 'old logs. Nothing reads them'),
   copies: at(data('copies'), "copies of a service's state, on standbys"),
-  sessions: at(data('sessions.json'), 'the browsers that are signed in to the page', signInShape),
+  sessions: at(data('sessions.json'), 'the browsers that are signed in to the page', z.array(signInShape)),
   fencing: at(data('fencing{,-k3s}.json'), 'the newest fencing token of each role', tokensShape),
   ledger: at(data('share-of-*.json'), 'the cores, memory and GPUs that jobs and pods hold', shareShape),
   hardware: at(data('{memory-mib,gpu-count}'), 'the most memory and GPUs that this machine has had'),
@@ -119,8 +135,16 @@ export const stored = {
   ),
 
   queueMarks: at(queue('{restored-job-id,has-had-gpus,lab-associations}'), 'notes that move with the queue'),
-  unsavedJobs: at(queue('{requests,unrecorded}'), 'jobs that slurmctld may not have saved', takeover),
-  reservations: at(queue('kept-reservations.json'), 'reservations that lack a machine for now', keptShape),
+  unsavedJobs: at(
+    queue('{requests,unrecorded}'),
+    'jobs that slurmctld may not have saved',
+    z.array(takeover),
+  ),
+  reservations: at(
+    queue('kept-reservations.json'),
+    'reservations that lack a machine for now',
+    z.array(keptShape),
+  ),
 
   volume: at(
     '/srv/clusteros/**/home-*',
@@ -134,7 +158,11 @@ export const stored = {
   clusters: at('~/.config/clusterctl/clusters.json', 'the clusters of `clusterctl cluster add`'),
 
   // A boot deletes these, but an upgrade does not.
-  devices: at('/run/clusteros-home/resource-*.json', 'what each DRBD device was last given', noteShape),
+  devices: at(
+    '/run/clusteros-home/{resource,slot}-*.json',
+    'what each DRBD device was last given',
+    z.union([noteShape, formerNoteShape]),
+  ),
   tasks: at(
     '/run/clusteros-tasks',
     'the input and the result of each task',
@@ -142,3 +170,7 @@ export const stored = {
   ),
   dataFolders: at([], 'the definition of a data folder, in its unit', definitionShape),
 } satisfies Record<string, Stored>;
+
+/** The entry that has this file, or a folder above it. */
+export const storedAt = (path: string): Stored | undefined =>
+  Object.values(stored).find(({ paths }) => paths.some(glob => matchesGlob(path, `${glob}{,/**}`)));

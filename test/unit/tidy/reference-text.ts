@@ -1,4 +1,5 @@
 // Generates docs/reference.md from the code.
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { exitCodeHelp } from '../../../src/cli/exit.ts';
 import { type ShippedPart, shippedParts } from '../../../src/model/shipped.ts';
 import { quietAdmin, quietAgent } from '../agent/quiet-agent.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
+import { stored } from '../compatibility/stored.ts';
 import { configRows } from './config-rows.ts';
 
 const bin = new URL('../../../bin/', import.meta.url).pathname;
@@ -184,16 +186,11 @@ ${table(['metric', 'type', 'meaning'], await metrics())}
 
 ## Files
 
-| path | content |
-| --- | --- |
-| \`/etc/clusteros/cluster.key\` | the cluster key |
-| \`/etc/clusteros/{node.yaml,tailscale.env,wifi.env}\` | settings |
-| \`/var/lib/clusteros/node.key\` | the identity of this machine |
-| \`/var/lib/clusteros/log/\` | the replicated log |
-| \`/var/lib/clusteros/format\` | the format of the data folder |
-| \`/var/lib/clusteros/members/\` | a cache of the membership table. You can delete it while the agent is stopped |
-| \`/var/lib/clusteros/copies/\` | copies of a service's state, on standbys |
-| \`/var/lib/clusteros/log.before-recovery-*\`, \`log.given-up-*.json\` | old logs. Nothing reads them |
-| \`/run/clusteros/agent.sock\` | socket for clusterctl |
+Every later release [reads all of this](compatibility.md). clusterctl uses the socket \`/run/clusteros/agent.sock\`.
+
+${table(
+  ['path', 'content'],
+  Object.values(stored).map(({ paths, content }) => [paths.map(path => `\`${path}\``).join(', '), content]),
+)}
 `;
 }
