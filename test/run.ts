@@ -1,5 +1,6 @@
 // Runs the tests (CONTRIBUTING.md). No test is ever retried. The exit code is 0 only if at least one test passed and none failed.
 // A journey that did not run counts as failed, unless END_BY left no time for it.
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,6 +18,7 @@ import { buildKernel, missingForKernel } from './harness/kernel/build.ts';
 import { installPackages, isRoot, missingForSystemd } from './harness/lab/requirements.ts';
 import { missingForPackage } from './harness/package/requirements.ts';
 import { suitePackages } from './harness/packages.ts';
+import { lastRelease, packageOf } from './harness/release/former-builds.ts';
 import {
   count,
   errors,
@@ -174,10 +176,16 @@ async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
   if (['install', 'tailnet', 'home', 'fleet'].includes(area)) await prepareTailnet();
   if (
-    ['homes', 'home', 'people', 'limits', 'used-machine', 'harness', 'kubernetes', 'k3s'].includes(area) &&
+    ['homes', 'home', 'formats', 'people', 'limits', 'used-machine', 'harness', 'kubernetes', 'k3s'].includes(
+      area,
+    ) &&
     missingForKernel() === undefined
   )
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
+  if (['upgrade', 'formats'].includes(area))
+    await prepare(`build the package of ${lastRelease.version}, unless it is cached`, () =>
+      packageOf(lastRelease.commit),
+    );
   if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', compileK3s);
   if (area === 'k3s' && missingForBuild() === '')
     for (const version of [k3sVersion, ...(needsOlderK3s ? [olderK3sVersion] : [])])

@@ -20,7 +20,9 @@ jobs:
       volumes: ['/dev:/dev', '/tmp']
     steps:
       - run: apt-get update && apt-get install --yes ca-certificates git make zstd
+      # The upgrade tests build the packages of earlier commits.
       - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
       - uses: actions/setup-go@v5
         with: { go-version: '1.27', cache: false }
       - run: git config --global safe.directory "$PWD" && ln -s "$(go env GOROOT)" /usr/local/go
@@ -30,6 +32,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: |
+            ~/.cache/clusteros/builds
             ~/.cache/clusteros/k3s
             ~/.cache/clusteros/kernel
             ~/.cache/clusteros/tailnet

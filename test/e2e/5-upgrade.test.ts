@@ -1,10 +1,12 @@
-// Upgrades three members with homes and accounting under load. A fourth member submits the jobs, and never needs a reboot.
+// Upgrades three members with homes and accounting under load, from the last release to this version and then to invented ones.
+// A fourth member submits the jobs, and never needs a reboot.
 
 import assert from 'node:assert/strict';
 import { globSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { version } from '../../src/api/version.ts';
+import { packageFile } from '../harness/cluster/installed-package.ts';
 import { attempt, secondsSince, untilOutput, untilStatus } from '../harness/cluster/observe.ts';
 import { fullLab, startCluster } from '../harness/cluster/start.ts';
 import { watchStatus } from '../harness/cluster/status-watch.ts';
@@ -12,11 +14,13 @@ import { checkLoad, restartHalted, startLoad } from '../harness/cluster/steady-l
 import { must } from '../harness/command.ts';
 import { exec } from '../harness/exec.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
-import { joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
+import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
 import type { Lab } from '../harness/lab/lab.ts';
+import { lastRelease, packageOf } from '../harness/release/former-builds.ts';
 import { nextClusterVersion, writeNextVersion } from '../harness/release/next-version.ts';
 import { missingForFleet, Site, versionsOf, withPostinst } from '../harness/release/site.ts';
+import { decisionsOf, startLongJob } from '../harness/release/stocked-lab.ts';
 
 const step = journey(missingForFleet());
 const guide = new Guide('e2e/5-upgrade.test.ts');
@@ -36,16 +40,30 @@ function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersi
   site.publish('debian', globSync(`${folder}/dist/clusteros_*.deb`));
 }
 
+step(
+  `a cluster of ${lastRelease.version} takes this version under a running job, and nothing differs`,
+  async () => {
+    lab = await startCluster({ ...fullLab, hosts: 4, deb: packageOf(lastRelease.commit) });
+    [rebooting, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
+    await joinCluster(login, lab.host('node-a'));
+    site = new Site(login.ip);
+    site.publish('debian', [packageFile(), { name: 'firmware' }, { name: 'library' }]);
+    await site.serve(login);
+    for (const host of lab.hosts) site.useAsMirror(host);
+    for (const host of rebooting) await exec(host, 'apt-get update; apt-get install --yes firmware');
+    await waitForHealthy(login);
+    const job = await startLongJob(lab.host('node-b'));
+    const before = await decisionsOf(login);
+    await asRoot(login, 'clusterctl upgrade --yes');
+    await waitForHealthy(login);
+    assert.deepEqual(await versionsOf(lab.hosts, 'clusteros'), Array(4).fill(version));
+    assert.deepEqual(await decisionsOf(login), before);
+    assert.equal(await job.finish(), 'start\nend\n');
+  },
+);
+
 step('a move to another Debian release is refused', async () => {
-  lab = await startCluster({ ...fullLab, hosts: 4 });
-  [rebooting, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
-  await joinCluster(login, lab.host('node-a'));
-  site = new Site(login.ip);
-  site.publish('debian', [{ name: 'base-files', version: '14' }, { name: 'firmware' }, { name: 'library' }]);
-  await site.serve(login);
-  for (const host of lab.hosts) site.useAsMirror(host);
-  for (const host of rebooting) await exec(host, 'apt-get update; apt-get install --yes firmware');
-  await waitForHealthy(login);
+  site.publish('debian', [{ name: 'base-files', version: '14' }]);
   assert.match(
     (await attempt(login, 'clusterctl upgrade --yes')).text,
     /another release of the distribution/,

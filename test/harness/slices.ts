@@ -35,6 +35,10 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^src\/(integrations\/tailscale|agent\/(tailnet|doctor)|controllers\/(tailnet|access))\//, ['tailnet']],
   [/^(src\/boot|deploy\/(image|systemd))\//, ['boot']],
   [/^(src\/setup|deploy\/package)\//, ['package']],
+  [
+    /^src\/model\/(state\/|section\.ts|stored\.ts)|^src\/agent\/(storage\/|handlers\/state-backup)/,
+    ['formats'],
+  ],
   [/^test\/simulation\//, ['simulation']],
   [/^test\/harness\//, ['harness']],
 ];

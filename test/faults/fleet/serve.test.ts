@@ -1,4 +1,5 @@
 // Goes from a fresh clone to a cluster of three clean machines with `make serve`, and later to a published release.
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,6 +7,7 @@ import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { version } from '../../../src/api/version.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
@@ -166,7 +168,7 @@ step('without the server, the cluster is healthy, installs packages and prints i
 
 step('one command points all members to a release with another key, and they upgrade', async () => {
   const { a, b, c, site } = world;
-  site.release({ VERSION: '0.3.0', SLURM: '1' });
+  site.release({ VERSION: version, SLURM: '1' });
   const url = `${site.url}/release`;
   const refused = await type(a, `clusterctl upgrade source ${url} --yes`);
   assert.notEqual(refused.exitCode, 0);
@@ -179,7 +181,7 @@ step('one command points all members to a release with another key, and they upg
   assert.ok((await succeeds(b, 'clusterctl invite')).stdout.includes(`${url}/install.sh`));
   await succeeds(a, 'clusterctl upgrade --yes');
   for (const name of ['clusteros', 'clusteros-archive-keyring'])
-    assert.deepEqual(await versionsOf([a, b, c], name), ['0.3.0', '0.3.0', '0.3.0']);
+    assert.deepEqual(await versionsOf([a, b, c], name), Array(3).fill(version));
   await waitForHealthy(a);
   await assertJobOnAll(a);
 });
