@@ -132,8 +132,8 @@ export function documentPath(section: Section, path: readonly PropertyKey[]): re
 }
 
 /** Fills in the defaults of stored settings. Returns undefined if a newer version of ClusterOS has written them. */
-export const withDefaults = (section: Section, stored: unknown): Record<string, unknown> | undefined =>
-  sectionShapes[section].safeParse(stored ?? {}).data;
+export const withDefaults = (section: Section, stored: unknown = {}): Record<string, unknown> | undefined =>
+  sectionShapes[section].safeParse(stored).data;
 
 /** Returns the document of a cluster, or undefined if this version cannot read all of it. An edit would then delete the unknown settings. */
 export function configIn({ settings }: Pick<ClusterView, 'settings'>): ClusterConfig | undefined {

@@ -20,8 +20,8 @@ export function sectionReader<Settings extends object>(
   shape: z.ZodType,
   settingsFrom: (stored: unknown) => Settings | { readonly refused: string },
 ): SectionReader<Settings> {
-  const absent = { settings: {} };
-  const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
+  const absent = {};
+  const parsed = remembered(({ settings = {} }: { readonly settings?: unknown }) =>
     settingsFrom(withoutUnknown(shape, settings)),
   );
   return ({ settings }) => {

@@ -1,11 +1,12 @@
 // Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/operations/upgrade.
+
 import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
 import { copyLossText } from '../../integrations/drbd/kernels.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';
-
 import { controllerNode } from '../../integrations/slurm/plan/candidates.ts';
 import { isHere } from '../../model/drains.ts';
 import type { RequestName, RequestOf } from '../../model/requests.ts';
+import { ifReadable } from '../../model/section.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { changeShape, openWindow, type Survey } from '../../model/upgrade.ts';
 import type { ViewNode } from '../../model/view.ts';
@@ -136,7 +137,8 @@ export function followSchedule(context: AdminContext): void {
   };
   const check = () => {
     const { settings, upgrade } = agent.state;
-    const window = agent.leadership.role === 'leader' && openWindow({ settings, wallMs: agent.wallMs });
+    const window =
+      agent.leadership.role === 'leader' && ifReadable(() => openWindow({ settings, wallMs: agent.wallMs }));
     if (!window || agent.nowMs - triedAtMs < scheduleRetryMs || (upgrade?.untilMs ?? 0) > window.fromMs)
       return;
     attempt(window.untilMs).catch(error =>

@@ -15,6 +15,7 @@ import type { Section } from '../../../src/model/config.ts';
 import { configIn, sections, withDefaults } from '../../../src/model/config.ts';
 import type { Capability, Facts } from '../../../src/model/facts.ts';
 import { answerFrom } from '../../../src/model/requests.ts';
+import { ifReadable } from '../../../src/model/section.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
 import type { Command } from '../../../src/model/state/command.ts';
@@ -291,7 +292,7 @@ const settings: Readonly<Record<string, object>> = {
 
 // A member can commit settings without any check, and every agent then reads them.
 for (const { name, create } of definitions)
-  test(`${name} can read any settings and any member record`, async () => {
+  test(`${name} reads any member record, and reads or reports any settings`, async () => {
     const integration = await create({
       flag: () => false,
       nowMs: () => 0,
@@ -316,7 +317,7 @@ for (const { name, create } of definitions)
     host.programs.set('getent', () => ({ exitCode: 2 }));
     for (const each of variantsOf(settings[name])) {
       configIn(viewWith(each));
-      integration.decide?.(viewWith(each));
+      ifReadable(() => integration.decide?.(viewWith(each)));
       await integration.settings?.validate(host, viewWith(settings[name]), each);
     }
     for (const each of variantsOf({ ...claim, capabilities, facts })) {

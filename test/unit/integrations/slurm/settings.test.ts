@@ -7,6 +7,7 @@ import { featuresOf } from '../../../../src/integrations/slurm/config/node-resou
 import { ownKeyIn, slurmConfText } from '../../../../src/integrations/slurm/config/slurm-conf.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { faultOf, reportText } from '../../../../src/model/report.ts';
+import { messageOf } from '../../../../src/model/service-error.ts';
 import {
   changesBetween,
   defaultSettings,
@@ -233,8 +234,12 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
   const files = () =>
     bench.nodes.map(({ host }) => [...host.files].filter(([path]) => path.startsWith('/etc')));
   const filesBefore = structuredClone(files());
+  // The agent reports what a pass throws, like what it returns.
   for (const node of bench.nodes)
-    await assert.rejects(bench.pass(node), /cannot read the slurm settings \(failoverSeconds/);
+    assert.match(
+      await bench.pass(node).then(() => node.reports.map(reportText).join(), messageOf),
+      /cannot read the slurm settings \(failoverSeconds/,
+    );
   assert.deepEqual(present(), before);
   assert.deepEqual(files(), filesBefore);
   bench.settings = {};
