@@ -5,13 +5,12 @@ import { existsSync } from 'node:fs';
 import { open, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Level } from 'level';
-import { UnknownFormat } from '../model/stored.ts';
 import type { Entry } from './entry.ts';
 import { payloadFrom } from './entry.ts';
 import type { Save } from './messages.ts';
 import { noBase } from './raft-log.ts';
 import { nothingSaved, type Saved } from './replica.ts';
-import { type Snapshot, snapshotContent } from './snapshot.ts';
+import { type Snapshot, snapshotContent, UnknownFormat } from './snapshot.ts';
 import { checksumOf } from './snapshot-transfer.ts';
 
 /** Durable storage for the Raft state. The simulator uses an in-memory fake. */

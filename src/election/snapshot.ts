@@ -4,7 +4,6 @@
 import { nestingMax } from '../model/limits.ts';
 import { type ClusterState, stateFrom } from '../model/state/cluster-state.ts';
 import { isTooDeep } from '../model/state/shapes.ts';
-import { UnknownFormat } from '../model/stored.ts';
 import { configurationFrom } from './entry.ts';
 import type { Configuration } from './quorum.ts';
 
@@ -22,6 +21,11 @@ export interface Snapshot {
  */
 export const snapshotVersion = 8;
 
+/** The data is intact, but another version of ClusterOS has written it. */
+export class UnknownFormat extends Error {
+  override readonly name = 'UnknownFormat';
+}
+
 export interface SnapshotContent {
   readonly configuration: Configuration;
   readonly state: ClusterState;
@@ -36,7 +40,7 @@ export function snapshotContent(text: string): SnapshotContent {
   const { version, configuration, state } = JSON.parse(text) ?? {};
   if (version !== snapshotVersion)
     throw new UnknownFormat(
-      `the snapshot has version ${version}, but this agent reads version ${snapshotVersion}`,
+      `the snapshot has version ${JSON.stringify(version)}, but this agent reads version ${snapshotVersion}`,
     );
   const known = configurationFrom(configuration);
   if (!known) throw new UnknownFormat('the snapshot has an unknown form of Raft configuration');

@@ -1,5 +1,7 @@
 // Reads what ClusterOS has done to this machine's accounts. The users controller writes that file.
+
 import { z } from 'zod';
+import { parseStored } from '../model/stored.ts';
 import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
 
@@ -17,4 +19,4 @@ export const recordShape = z.object({
 });
 
 export const readRecord = async (host: Host, file: string) =>
-  recordShape.parse(JSON.parse((await textOf(host, file)) ?? '{}'));
+  parseStored(recordShape, (await textOf(host, file)) ?? '{}', file);

@@ -5,6 +5,7 @@ import { idText, type Renumbering, renumberingShape } from '../model/accounts.ts
 import { type Place, surveyBudgetS, surveyTimeoutS } from '../model/file-plan.ts';
 import { newProblem } from '../model/problems/catalogue.ts';
 import { ServiceError } from '../model/service-error.ts';
+import { parseStored } from '../model/stored.ts';
 import { textOf } from './file-text.ts';
 import { localEntries } from './getent.ts';
 import type { Host } from './host.ts';
@@ -64,7 +65,7 @@ export async function advancePlan(
   file: string,
 ): Promise<{ text: string; progress?: string } | undefined> {
   const text = await textOf(host, file);
-  const { changes, attempt } = planShape.parse(text ? JSON.parse(text) : { changes: [], attempt: 0 });
+  const { changes, attempt } = text ? parseStored(planShape, text, file) : { changes: [], attempt: 0 };
   const [next, ...rest] = changes;
   if (!next) return undefined;
   const what = `the ${idText(next)} of ${next.name}`;

@@ -3,11 +3,6 @@ import type { z } from 'zod';
 import { newProblem, type Problem } from './problems/catalogue.ts';
 import { ServiceError } from './service-error.ts';
 
-/** The data is intact, but another version of ClusterOS has written it. */
-export class UnknownFormat extends Error {
-  override readonly name = 'UnknownFormat';
-}
-
 /**
  * Parses the text of a small file. Damage does not leave valid JSON, so JSON of another shape is from another version.
  * @param damaged the problem to report if it is not JSON
@@ -17,7 +12,7 @@ export function parseStored<Shape extends z.ZodType>(
   shape: Shape,
   text: string,
   file: string,
-  damaged: Problem,
+  damaged: Problem = newProblem('file-damaged', { file }),
 ): z.infer<Shape> {
   let value: unknown;
   try {

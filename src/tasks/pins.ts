@@ -1,5 +1,6 @@
 // Remembers which backup an unfinished restore uses. A backup that is made meanwhile lacks the missing files, so it must not take its place.
 // The pins are in the shared folders, because another member may continue.
+
 import { createHash } from 'node:crypto';
 import {
   existsSync,
@@ -12,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { z } from 'zod';
+import { parseStored } from '../model/stored.ts';
 import { stagingIn } from './work.ts';
 
 /** After this time, nobody is expected to repeat the restore. */
@@ -24,7 +26,7 @@ export type Pin = z.infer<typeof pinShape>;
 /** A power cut can leave the file of a pin empty. */
 function pinIn(file: string): Pin | undefined {
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
-  return text.endsWith('}') ? pinShape.parse(JSON.parse(text)) : undefined;
+  return text.endsWith('}') ? parseStored(pinShape, text, file) : undefined;
 }
 
 export class Pins {

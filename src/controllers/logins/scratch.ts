@@ -13,6 +13,7 @@ import { Task } from '../../host/tasks.ts';
 import { modulesFolder } from '../../model/folders.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
 import { loginTmpName, scratchFolder, scratchReadyFile } from '../../model/scratch.ts';
+import { parseStored } from '../../model/stored.ts';
 import type { InputOf } from '../../model/tasks.ts';
 import type { User } from '../../model/users.ts';
 import {
@@ -141,7 +142,7 @@ export class ScratchFolders {
   }
 
   async #recorded(host: Host): Promise<Readonly<Record<string, string>>> {
-    return createdShape.parse(JSON.parse((await textOf(host, this.#createdFile)) ?? '{}'));
+    return parseStored(createdShape, (await textOf(host, this.#createdFile)) ?? '{}', this.#createdFile);
   }
 
   /** The folders that ClusterOS has created, by name. */

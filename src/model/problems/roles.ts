@@ -65,6 +65,11 @@ export const roles = {
     text: '{file} has a format that this version of ClusterOS does not know',
     fix: 'keep the file, and install the release that has written it, or a later one',
   },
+  'file-damaged': {
+    severity: 'error',
+    text: '{file} is damaged',
+    fix: 'move it aside. ClusterOS then forgets what it has recorded there',
+  },
   'keys-damaged': {
     severity: 'refusal',
     text: '{file} is damaged',

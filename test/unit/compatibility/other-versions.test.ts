@@ -1,14 +1,17 @@
 // What this version does with data that it does not know: it reports that, and changes nothing (docs/compatibility.md).
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { backupFrom, backupText } from '../../../src/agent/handlers/state-backup.ts';
+import { followSchedule } from '../../../src/agent/handlers/upgrade.ts';
 import { decodeFrame } from '../../../src/agent/peers/codec.ts';
 import { v1 } from '../../../src/api/proto.ts';
 import { version } from '../../../src/api/version.ts';
 import { openLogStore } from '../../../src/election/log-store.ts';
+import { readRecord } from '../../../src/host/account-record.ts';
 import { claimFrom } from '../../../src/membership/claim-codec.ts';
 import { configIn, configShape, sections } from '../../../src/model/config.ts';
 import { settingsIn as k3sSettingsIn } from '../../../src/model/k3s.ts';
@@ -47,6 +50,12 @@ test('only a damaged file comes with the advice to delete it', async () => {
   };
   await assert.rejects(admit('{"slurm/wor'), /is damaged.*delete the file/);
   await assert.rejects(admit('{"slurm/worker":{"token":7}}'), /has a format that .* keep the file/);
+  const read = async (text: string) => {
+    await host.writeFile('/accounts.json', text, { mode: 0o600 });
+    await readRecord(host, '/accounts.json');
+  };
+  await assert.rejects(read('{"users":{"ad'), /is damaged.*move it aside/);
+  await assert.rejects(read('{"users":["ada"]}'), /has a format that .* keep the file/);
 });
 
 test('an export in a later format is refused, with the release that it needs', () => {
@@ -117,6 +126,22 @@ test('a request that needs an unreadable section is refused, instead of using th
   const client = await startWithSections(t, { backup: unreadable.backup, k3s: unreadable.k3s });
   await assert.rejects(client.startBackup({}), /cannot read the backup settings \(repository: must be/);
   await assert.rejects(client.invite({ lifeMs: 60_000 }), /cannot read the k3s settings/);
+});
+
+test('the leader does not follow a schedule of upgrades that it cannot read', t => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const settings = { upgrade: { version: 1, settings: unreadable.upgrade } };
+  const report = t.mock.fn();
+  const agent = {
+    leadership: { role: 'leader' },
+    state: { settings },
+    events: { report },
+    wallMs: 0,
+    nowMs: 0,
+  };
+  followSchedule({ agent } as never);
+  assert.doesNotThrow(() => t.mock.timers.tick(60_000));
+  assert.equal(report.mock.callCount(), 0);
 });
 
 test('a partition that was stored with the time limit 0 has none, but nobody can set that value', () => {

@@ -1,10 +1,12 @@
 // Keeps people's reservations while a node is deleted, which a change of its resources and a new name need too. SLURM cannot delete a
 // reserved node, and would drop a later reservation of it. So the node leaves its reservations first, and returns to them when it is back.
+
 import { z } from 'zod';
 import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { SerialQueue } from '../../../host/serial.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
+import { parseStored } from '../../../model/stored.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import {
   isDrained,
@@ -69,7 +71,8 @@ export const restoreReservations = (host: Host, view: View): Promise<void> =>
 
 /** @param leaving the node that is about to be deleted */
 async function matchAll(host: Host, view: View, leaving?: string): Promise<void> {
-  const kept = z.array(keptShape).parse(JSON.parse((await textOf(host, files.keptReservations)) ?? '[]'));
+  const text = (await textOf(host, files.keptReservations)) ?? '[]';
+  const kept = parseStored(z.array(keptShape), text, files.keptReservations);
   const save = () =>
     kept.length === 0
       ? host.removeFile(files.keptReservations)
