@@ -29,7 +29,7 @@ for (const { version, commit } of releases) {
     assert.deepEqual(
       unannounced(former, await publicNames(), stepsSince(version, changelog)),
       [],
-      'keep the name. If users gain from the change, put it in backticks below "### Upgrade steps" in CHANGELOG.md',
+      'keep the name. If users gain from the change, write "Removed: `NAME`" or "Changed: `NAME`" and the step below "### Upgrade steps" in CHANGELOG.md',
     );
   });
 }
@@ -37,12 +37,13 @@ for (const { version, commit } of releases) {
 test('only an upgrade step of a later release excuses a removal', () => {
   const text = `## 3
 ### Upgrade steps
-Replace \`ctl old\` with \`ctl new\`, and \`ctl run --node\` with \`ctl run\`.
+- Removed: \`ctl old\`. Use \`ctl new\`.
+- Removed: \`ctl run --node\`. Run \`ctl older\` first.
 ### Fixes
-\`ctl run --force\` is gone.
+- Removed: \`ctl run --force\`.
 ## 2
 ### Upgrade steps
-\`ctl run --quiet\` is gone.`;
+- Removed: \`ctl run --quiet\`.`;
   const former = [
     'ctl old',
     'ctl old -x',

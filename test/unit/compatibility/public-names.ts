@@ -52,28 +52,31 @@ function exitCodes(): string[] {
   });
 }
 
+/** A default says what a file without the setting means. A required setting may become optional. */
+const settingNames = (name: string, usual = '') =>
+  ['', 'required'].includes(usual) ? [name] : [name, `${name} defaults to ${usual}`];
+
 export async function publicNames(): Promise<string[]> {
   const names = [
     ...(await commandsAndOptions()),
     ...(await jsonKeys()),
     ...exitCodes(),
-    ...rowsOf('setting,default,variable').flatMap(([name, , variable = '']) => [
-      `node.yaml ${name}`,
+    ...rowsOf('setting,default,variable').flatMap(([name, usual, variable = '']) => [
+      ...settingNames(`node.yaml ${name}`, usual),
       variable,
     ]),
-    ...rowsOf('setting,default,what').map(([name]) => `config ${name}`),
+    ...rowsOf('setting,default,what').flatMap(([name, usual]) => settingNames(`config ${name}`, usual)),
     ...rowsOf('event').map(([name]) => `event ${name}`),
     ...rowsOf('metric').map(([name, type]) => `${type} ${name}`),
   ];
   return [...new Set(names)].sort();
 }
 
-/** The names that are gone, and that `steps` does not have in backticks. A command stands for its options and keys too. */
+/** The names that are gone, unless `steps` has "Removed: `NAME`" or "Changed: `NAME`". A name stands for the longer ones too. */
 export function unannounced(former: readonly string[], present: readonly string[], steps: string): string[] {
-  const announced = [...steps.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name);
+  const announced = [...steps.matchAll(/(?:Removed|Changed): `([^`]+)`/g)].map(([, name]) => name);
   const gone = former.filter(name => !present.includes(name));
-  const announcedGone = gone.filter(name => announced.includes(name));
-  return gone.filter(name => !announcedGone.some(each => `${name} `.startsWith(`${each} `)));
+  return gone.filter(name => !announced.some(each => `${name} `.startsWith(`${each} `)));
 }
 
 /** The text of the upgrade steps of all releases after `version`. */

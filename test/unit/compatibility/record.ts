@@ -1,4 +1,5 @@
 // Records the formats and the public names of this checkout in fixtures/COMMIT (README.md).
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeMessage } from '../../../src/agent/peers/codec.ts';
@@ -9,6 +10,7 @@ import { derivedValues } from './derived.ts';
 import { buf, fixtures, root } from './fixture.ts';
 import { publicNames } from './public-names.ts';
 import { storedSchemas } from './schemas.ts';
+import { storedNames } from './stored-names.ts';
 
 const out = join(fixtures, must('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root }).trim());
 mkdirSync(out, { recursive: true });
@@ -33,4 +35,5 @@ save(
 );
 save('derived.json', [JSON.stringify(await derivedValues(), null, 2)]);
 save('names.txt', await publicNames());
+save('stored-names.txt', storedNames());
 must(buf, ['build', 'proto', '--exclude-source-info', `--output=${out}/api.binpb`], { cwd: root });

@@ -1,50 +1,69 @@
 // The list of what is stored is complete, and this version reads every form that an earlier one could write (docs/compatibility.md).
+
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { matchesGlob } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
 import { textual } from '../../../src/model/schema.ts';
 import { table } from '../../../src/model/state/shapes.ts';
-import { buildsWithState } from '../../harness/release/former-builds.ts';
-import { recordedLines, root } from './fixture.ts';
+import { buildsWithState, releases } from '../../harness/release/former-builds.ts';
+import { recorded, recordedLines, root } from './fixture.ts';
 import { narrowings, type Schema, schemaOf, storedSchemas } from './schemas.ts';
 import { dataFolder, storedAt } from './stored.ts';
+import { listedFiles, sourcesIn, spelled } from './stored-names.ts';
 import { writeCall, writers } from './writers.ts';
 
-const sources = globSync('**/*.ts', { cwd: join(root, 'src') }).map(
-  file => [file, readFileSync(join(root, 'src', file), 'utf8')] as const,
-);
+const sources = sourcesIn(root);
 
 test('no module writes a file that the list does not account for', () => {
-  const found = sources
+  const calls = sources
     .map(([file, text]) => [file, text.match(writeCall)?.length])
     .filter(([, count]) => count);
   assert.deepEqual(
-    Object.fromEntries(found),
+    Object.fromEntries(calls),
     Object.fromEntries(Object.entries(writers).map(([file, [count]]) => [file, count])),
     'if a later release must read the file, add it to stored.ts with its shape. Then update writers.ts',
   );
 });
 
-test('each name that the code gives a file in the data folder is in the list', () => {
-  const names = sources.flatMap(([, text]) => [
-    ...text.matchAll(/(?:dataDir\}\/|join\([\w.]*dataDir, ')([\w.-]+)/g),
-  ]);
-  assert.ok(names.length > 20);
+const found = (pattern: RegExp) =>
+  sources.flatMap(([, text]) => [...text.matchAll(pattern)].map(([, name = '']) => name));
+
+test('each path that the code names in our own folders is in the list', () => {
+  const names = found(/(?:dataDir\}\/|join\([\w.]*dataDir, ')([\w.-]+)/g);
+  const paths = found(/['"`](\/(?:var\/lib|etc)\/clusteros\/[\w.-]+)/g);
+  assert.ok(names.length > 20 && paths.length > 5);
   assert.deepEqual(
-    names.map(([, name]) => `${dataFolder}/${name}`).filter(path => !storedAt(path)),
+    [...names.map(name => `${dataFolder}/${name}`), ...paths].filter(path => !storedAt(path)),
     [],
+    'add it to stored.ts. If it replaces a file, keep reading the old one',
   );
 });
+
+test('each JSON file that the code names is in the list', () => {
+  const insideEntries = ['cluster', 'input', 'skipped', 'status', 'takeovers'];
+  const ofOtherPrograms = ['clusteros', 'config', 'docker-config', 'events', 'package'];
+  const known = [...listedFiles, ...[...insideEntries, ...ofOtherPrograms].map(name => `${name}.json`)];
+  assert.deepEqual(
+    found(/['"`/]([\w-]+\.json)['"`]/g).filter(name => !known.some(glob => matchesGlob(name, glob))),
+    [],
+    'add it to stored.ts, with its shape',
+  );
+});
+
+for (const { version, commit } of releases)
+  test(`the code still names each file and secret of ${version}`, () => {
+    const names = recorded(commit, 'stored-names.txt').trim().split('\n');
+    assert.deepEqual(spelled(names), names, 'labs have data under that name: keep reading it');
+  });
 
 for (const build of buildsWithState)
   test(`every schema accepts all that it did in ${build}, or has a migration`, () => {
     const present = storedSchemas();
-    const found = recordedLines<[string, Schema]>(build, 'schemas.jsonl').flatMap(([name, schema]) =>
+    const lines = recordedLines<[string, Schema]>(build, 'schemas.jsonl').flatMap(([name, schema]) =>
       present[name] ? narrowings(schema, present[name], name) : `${name} is no longer in the list`,
     );
-    assert.deepEqual([...new Set(found)], []);
+    assert.deepEqual([...new Set(lines)], [], 'write a migration: see docs/compatibility.md');
   });
 
 const text = z.string();

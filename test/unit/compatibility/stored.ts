@@ -99,6 +99,8 @@ export const stored = {
   accounts: at(etc('accounts.json'), 'the accounts that ClusterOS has created or adopted', accountsShape),
   renumbering: at(etc('renumber*.json'), 'the IDs that are being changed', planShape),
   packages: at(etc('packages.json'), 'the packages that ClusterOS has installed', ownedShape),
+  installed: at(etc('installed-packages'), 'the packages that came with ClusterOS, for `clusterctl leave`'),
+  firewall: at(etc('firewall.nft'), 'the rules that a boot loads before the agent starts'),
   release: at(etc('release.json{,.gpg}'), 'the release that this machine was last pointed to'),
 
   format: at(data('format'), 'the format of the data folder'),
@@ -170,6 +172,16 @@ export const stored = {
   ),
   dataFolders: at([], 'the definition of a data folder, in its unit', definitionShape),
 } satisfies Record<string, Stored>;
+
+/** The names under which the cluster state has its secrets. */
+export const secretNames = [
+  'backup/password',
+  'k3s/ca',
+  'k3s/server.token',
+  'notify/{webhook,heartbeat}',
+  'slurm/munge.key',
+  'tailscale/oauth-client',
+];
 
 /** The entry that has this file, or a folder above it. */
 export const storedAt = (path: string): Stored | undefined =>
