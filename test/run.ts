@@ -1,6 +1,5 @@
 // Runs the tests (CONTRIBUTING.md). No test is ever retried. The exit code is 0 only if at least one test passed and none failed.
 // A journey that did not run counts as failed, unless END_BY left no time for it.
-
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

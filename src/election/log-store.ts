@@ -1,6 +1,5 @@
 // Stores the term, the vote and the log in a separate LevelDB database. Saves are atomic and survive a power cut once `save` has resolved.
 // A damaged log is never repaired, and a missing log is never treated as an empty one.
-
 import { existsSync } from 'node:fs';
 import { open, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,5 +1,4 @@
 // Reads what ClusterOS has done to this machine's accounts. The users controller writes that file.
-
 import { z } from 'zod';
 import { parseStored } from '../model/stored.ts';
 import { textOf } from './file-text.ts';

@@ -1,5 +1,4 @@
 // Settings for the `access` service: who may view or change the cluster over the tailnet. Pure.
-
 import { z } from 'zod';
 import { accessEntriesMax, trustedNetworksMax } from './limits.ts';
 import { settingsError } from './schema.ts';

@@ -1,5 +1,4 @@
 // Settings for the `backup` service, and who makes the backup when. Pure.
-
 import { z } from 'zod';
 import { isHere } from './drains.ts';
 import { storageInUse, storageMembers } from './home.ts';

@@ -1,6 +1,5 @@
 // The configuration: one document with everything that a lab decides. It holds no secret.
 // The cluster state stores it in sections, so that each controller can follow the version of its own.
-
 import { z } from 'zod';
 import { settingsIn as accessIn, accessShape } from './access.ts';
 import { settingsIn as backupIn, backupSettingsShape } from './backup.ts';

@@ -1,5 +1,4 @@
 // Settings for the `data` service: large folders of a member or a NAS that every member mounts. They have one copy, and no backup. Pure.
-
 import { z } from 'zod';
 import { dataFolder } from './folders.ts';
 import { faultOf } from './report.ts';

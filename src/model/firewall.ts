@@ -1,5 +1,4 @@
 // Settings for the `firewall` service. Pure.
-
 import { z } from 'zod';
 import { trustedNetworksMax } from './limits.ts';
 import { settingsError } from './schema.ts';

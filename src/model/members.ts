@@ -1,5 +1,4 @@
 // What a lab decides about each member: its tags. The entries are kept by name, so they also apply to a reinstalled or a future machine.
-
 import { z } from 'zod';
 import { tagBytesMax } from './limits.ts';
 import { settingsError, textual } from './schema.ts';

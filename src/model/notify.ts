@@ -1,5 +1,4 @@
 // The settings of notifications.
-
 import { z } from 'zod';
 import { settingsError } from './schema.ts';
 import { sectionReader } from './section.ts';

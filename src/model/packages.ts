@@ -1,5 +1,4 @@
 // Settings for the `packages` service: the Debian packages and the apt sources that members must have. Pure.
-
 import { z } from 'zod';
 import { settingsError, textual } from './schema.ts';
 import { sectionReader } from './section.ts';

@@ -1,5 +1,4 @@
 // Settings for the `shares` service: how members are divided between jobs, pods and people. Pure.
-
 import { z } from 'zod';
 import { settingsError, textual } from './schema.ts';
 import { sectionReader } from './section.ts';

@@ -1,5 +1,4 @@
 // Settings for the `upgrade` service: the weekly window for security updates. Pure.
-
 import { z } from 'zod';
 import { settingsError } from './schema.ts';
 import { sectionReader } from './section.ts';

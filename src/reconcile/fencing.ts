@@ -1,7 +1,6 @@
 // Persists fencing tokens on this machine. The agent saves a role assignment's token before acting on the assignment, and rejects
 // assignments with smaller tokens. Otherwise, a leader that had been paused, or an agent that was restored from a backup, could reinstate
 // an outdated assignment.
-
 import { z } from 'zod';
 import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';

@@ -1,6 +1,5 @@
 // Hands cores, memory and GPUs from one scheduler to the other, so that both never offer them at once. A scheduler claims its share before it
 // offers it, and releases the rest only after it was seen not to use it. The claims are on disk, because jobs and pods outlive the agent.
-
 import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { SerialQueue } from '../host/serial.ts';

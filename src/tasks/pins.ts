@@ -1,6 +1,5 @@
 // Remembers which backup an unfinished restore uses. A backup that is made meanwhile lacks the missing files, so it must not take its place.
 // The pins are in the shared folders, because another member may continue.
-
 import { createHash } from 'node:crypto';
 import {
   existsSync,

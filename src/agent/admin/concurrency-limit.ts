@@ -1,5 +1,4 @@
 // Limits the costly requests that viewers have open at once. Every user of a member is a viewer.
-
 import type { EventEmitter } from 'node:events';
 import { ifReadable } from '../../model/section.ts';
 import { settingsIn } from '../../model/users.ts';

@@ -1,5 +1,4 @@
 // Handles the requests that list and explain jobs.
-
 import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
 import { partitionsOf, timeLimitsOf } from '../../integrations/slurm/config/partitions.ts';
 import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';

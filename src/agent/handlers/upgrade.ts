@@ -1,5 +1,4 @@
 // Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/operations/upgrade.
-
 import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
 import { copyLossText } from '../../integrations/drbd/kernels.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';

@@ -1,5 +1,4 @@
 // Lists what is wrong in one agent's view of the cluster. Pure.
-
 import { quorumOf } from '../../election/quorum.ts';
 import type { Services } from '../../model/availability.ts';
 import { sectionProblem, sections } from '../../model/config.ts';

@@ -1,6 +1,5 @@
 // Reads and writes the cluster key files. The file that the operator provides contains one key, and other tools can read or change that
 // file. A second file in the data folder contains all of this node's keys, so that the node can rejoin its cluster after a key rotation.
-
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';

@@ -1,6 +1,5 @@
 // The browsers that are signed in to this member's page (docs/decisions/0033-notebooks-and-sign-in.md). A user gets a code in her login, and
 // her browser trades it for a session. Only hashes of both are kept.
-
 import { hash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';

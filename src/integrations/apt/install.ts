@@ -1,5 +1,4 @@
 // Makes the packages of this machine match the cluster's list.
-
 import { z } from 'zod';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';

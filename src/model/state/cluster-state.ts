@@ -1,5 +1,4 @@
 // The replicated cluster state: the result of all commands in the Raft log. It is immutable, so `applyCommand` returns a new state.
-
 import { z } from 'zod';
 import { votersWanted } from '../limits.ts';
 import type { Operation } from '../operations.ts';

@@ -1,5 +1,4 @@
 // Defines the Raft log commands and parses them from disk and from peers. Rejects unknown commands.
-
 import { z } from 'zod';
 import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, serviceRecordsMax } from '../limits.ts';
 import { hasSpecOf, operationKind, outcome, spec, step } from '../operations.ts';

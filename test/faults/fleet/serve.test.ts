@@ -1,5 +1,4 @@
 // Goes from a fresh clone to a cluster of three clean machines with `make serve`, and later to a published release.
-
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 // What the recorder and the test share. The keys of the recorded node are made up here, so the fixtures contain no key.
-
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';

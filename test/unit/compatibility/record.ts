@@ -1,5 +1,4 @@
 // Records the formats and the public names of this checkout in fixtures/COMMIT (README.md).
-
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeMessage } from '../../../src/agent/peers/codec.ts';

@@ -1,5 +1,4 @@
 // Tests that the log store detects damage, because LevelDB opens some damaged folders without an error.
-
 import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,4 @@
 // Generates docs/reference.md from the code.
-
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';

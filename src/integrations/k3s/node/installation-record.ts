@@ -1,6 +1,5 @@
 // Records the cluster, the role and the settings with which k3s was last started on this machine. A k3s installation without this record
 // was set up outside ClusterOS, so the agent never changes it.
-
 import { z } from 'zod';
 import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';

@@ -1,6 +1,5 @@
 // Keeps people's reservations while a node is deleted, which a change of its resources and a new name need too. SLURM cannot delete a
 // reserved node, and would drop a later reservation of it. So the node leaves its reservations first, and returns to them when it is back.
-
 import { z } from 'zod';
 import { textOf } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
