@@ -103,7 +103,7 @@ export function journeysReplacedBy(names: readonly string[], seconds: Durations)
 
 /** How long a journey can take on a slow computer. That is about twice the usual time. */
 export function journeySecondsMax(name: string): number {
-  const long: Durations = { homes: 1400, kubernetes: 1100, limits: 900, 'used-machine': 800 };
+  const long: Durations = { homes: 1400, kubernetes: 1100, limits: 900, upgrade: 900, 'used-machine': 800 };
   return long[name] ?? 650;
 }
 

@@ -84,11 +84,11 @@ test('the submission begins after the base, or four hours before its last commit
 });
 
 test('only the journeys that can end in time begin, and a short one may follow one that is too long', () => {
-  const light = ['upgrade', 'install', 'attacks'];
-  const lightS = journeySecondsMax('upgrade');
+  const light = ['restores', 'install', 'attacks'];
+  const lightS = journeySecondsMax('restores');
   assert.deepEqual(journeysWithin(Number.POSITIVE_INFINITY, light, 2), light);
   assert.deepEqual(journeysWithin(2 * lightS, light, 2), light);
-  assert.deepEqual(journeysWithin(2 * lightS - 1, light, 2), ['upgrade', 'install']);
+  assert.deepEqual(journeysWithin(2 * lightS - 1, light, 2), ['restores', 'install']);
   assert.deepEqual(journeysWithin(journeySecondsMax('limits'), ['homes', 'limits'], 1), ['limits']);
   assert.deepEqual(journeysWithin(-1, light, 2), []);
 });
