@@ -43,7 +43,9 @@ export async function startStockedLab(commit: string, options: ClusterOptions = 
     ...options,
   });
   const [first, ...others] = lab.hosts as [Host, ...Host[]];
-  await asRoot(first, 'clusterctl init --no-tailscale --no-mpi');
+  // After one failed start of slurmctld, 03553de0 goes without accounting until its agent restarts. `init` then times out with code 7.
+  const orRestart = commit === '03553de0' ? ' || { [ $? = 7 ] && systemctl restart node-agent; }' : '';
+  await asRoot(first, `clusterctl init --no-tailscale --no-mpi${orRestart}`);
   for (const host of others.slice(0, 2)) await joinCluster(host, first);
   await waitForHealthy(first);
   await asRoot(first, "ssh-keygen -q -t ed25519 -N '' -C ada@laptop -f key");
