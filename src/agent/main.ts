@@ -128,6 +128,14 @@ program
   .action(async (kind, folder) => (await import('../tasks/main.ts')).runTask(kind, folder));
 
 program
+  .command('before-sleep', { hidden: true })
+  .description("Give up this laptop's jobs")
+  .action(async () => {
+    const { beforeSleep } = await import('../controllers/fence/sleep.ts');
+    await beforeSleep((await import('../host/host.ts')).realHost());
+  });
+
+program
   .command('version')
   .description('Print the version')
   .option('-o, --output <FORMAT>', 'output format: table or json', formatFrom, 'table')

@@ -75,6 +75,11 @@ export const definitions: readonly Definition[] = [
     name: 'console',
     create: async context => (await import('../controllers/console/console.ts')).consoleController(context),
   },
+  {
+    name: 'fence',
+    needsNetwork: true,
+    create: async context => (await import('../controllers/fence/fence.ts')).fenceController(context),
+  },
   // After the services, so that a removed member closes their ports before it deletes its firewall.
   {
     name: 'firewall',

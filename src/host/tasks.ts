@@ -34,7 +34,7 @@ const unpackedIn = isSea()
   ? process.execPath.slice(0, Math.max(0, process.execPath.lastIndexOf('/usr/')))
   : '';
 /** The agent's own program. In the package, the name of the link selects it. */
-const program = isSea()
+export const agentProgram = isSea()
   ? ([`${unpackedIn}/usr/bin/node-agent`] as const)
   : ([process.execPath, ...process.execArgv, process.argv[1] ?? ''] as const);
 
@@ -141,7 +141,7 @@ export class Task<Kind extends TaskKind> {
     await host.removeFile(`${folder}/id`);
     await write(taskFiles.input, await inputOf());
     await write(taskFiles.status, { state: 'running', text: 'starting' });
-    const command = [...program, 'task', this.#kind, folder] as const;
+    const command = [...agentProgram, 'task', this.#kind, folder] as const;
     const limitS = options.runtimeMaxS ?? runtimeMaxS;
     const givesWay = !brief.includes(this.#kind);
     const properties = [

@@ -4,6 +4,8 @@ import { safeText } from './report-fields.ts';
 
 /** Something that a member is able to do. Each controller detects its own. */
 export const capabilities = [
+  /** It ends its jobs and pods when it is fenced, and refuses the members that are. */
+  'fence',
   /** It can keep a copy of the shared folders. */
   'home-storage',
   'k3s-node',

@@ -19,6 +19,10 @@ const shapes = {
     foreignDrain: safeText,
     /** The version of the users' settings whose users SLURM's accounting knows. It refuses the jobs of all others. */
     accountingVersion: count,
+    /** The names of the silent members that must be fenced, so that their jobs can be requeued. */
+    lostWorkers: list(safeText),
+    /** The names of the absent members that have no job. */
+    idleWorkers: list(safeText),
   }),
   k3s: z.object({
     /** Hash of the certificate authority on a k3s server. */
@@ -31,6 +35,8 @@ const shapes = {
     recovered: count,
     /** The fencing tokens of servers that have never joined, and have been unreachable for a long time. */
     lostServers: list(count),
+    /** The names of the absent members whose pods with volumes Kubernetes has given up. */
+    strandedOn: list(safeText),
     /** How far each node is that leaves Kubernetes, by the fencing token of its role. `waitsFor` is for the operator. */
     leaves: list(z.object({ token: count, isDrained: z.boolean(), isGone: z.boolean(), waitsFor: safeText })),
   }),
@@ -91,6 +97,8 @@ const shapes = {
   firewall: z.object({
     /** The addresses of the member outside the cluster's network. */
     addresses: list(safeText),
+    /** The token of the newest fence that its rules have. */
+    newestFence: count,
   }),
   users: z.object({
     hostKey,

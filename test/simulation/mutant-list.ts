@@ -545,6 +545,40 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'undefined',
     },
   ],
+  'src/model/fence.ts': [
+    {
+      name: 'fence: a job is requeued before the file servers refuse its machine',
+      caughtBy: 'S140',
+      saying: 'I31',
+      from: 'hasHeldBack && isRefused(view, fence)',
+      to: 'hasHeldBack',
+    },
+  ],
+  'src/controllers/firewall/firewall.ts': [
+    {
+      name: 'fence: the file servers admit a fenced machine',
+      caughtBy: 'S140',
+      saying: 'I31',
+      from: ' && !fenceOf(view, each.id)',
+      to: '',
+    },
+  ],
+  'src/controllers/fence/fence.ts': [
+    {
+      name: 'fence: the runs are killed, but what they have cached stays',
+      caughtBy: 'S140',
+      saying: 'I31',
+      from: 'await dropCache(host, mounts);',
+      to: '',
+    },
+    {
+      name: "fence: a silent machine does not hold itself back from the lab's own server",
+      caughtBy: 'S140',
+      saying: 'I31',
+      from: 'keptMs - silentMs - holdMarginMs',
+      to: 'keptMs - holdMarginMs',
+    },
+  ],
   'src/model/drains.ts': [
     {
       name: 'a member stops although its quorum has nobody to spare',

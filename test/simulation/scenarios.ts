@@ -3,6 +3,7 @@ import './bootstrap-scenarios.ts';
 import './change-scenarios.ts';
 import './disk-scenarios.ts';
 import './election-scenarios.ts';
+import './fence-scenarios.ts';
 import './history-scenarios.ts';
 import './hostile-scenarios.ts';
 import './membership-scenarios.ts';

@@ -18,6 +18,7 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
   'voters.changed',
   'member.alive',
   'member.failed',
+  'member.fenced',
   'members.failed-together',
   'member.left',
   'member.degraded',

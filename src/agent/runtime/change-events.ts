@@ -3,6 +3,7 @@
 
 import type { MemberRecord } from '../../membership/member.ts';
 import { accusersOf } from '../../membership/member.ts';
+import { service as fence } from '../../model/fence.ts';
 import { mainServices } from '../../model/main-services.ts';
 import type { Operation } from '../../model/operations.ts';
 import type { ServiceReport } from '../../model/report.ts';
@@ -82,7 +83,11 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
     if (token <= newest) continue;
     const member = nameIn(node);
     const message = `${member} was assigned the ${service} ${role} role`;
-    log.report('service.assigned', message, { member, fields: { service, role, token } });
+    if (service === fence)
+      log.report('member.fenced', `${member} gets no shared folders until its jobs and pods have ended`, {
+        member,
+      });
+    else log.report('service.assigned', message, { member, fields: { service, role, token } });
   }
   for (const operation of after.operations) {
     const former = before.operations.find(({ id }) => id === operation.id);

@@ -19,6 +19,7 @@ export const events = {
   'member.suspected': ['warn', 'A machine is not responding.'],
   'member.degraded': ['warn', 'Most packets to a machine are lost or late.'],
   'member.failed': ['warn', 'A machine failed.'],
+  'member.fenced': ['warn', 'A silent machine has lost its jobs or pods, and the file servers refuse it.'],
   'members.failed-together': ['error', 'Several machines failed at the same time.'],
   'member.left': ['info', "A machine's agent was stopped."],
   'member.refuted': ['warn', 'This machine was suspected of having failed, and refuted the suspicion.'],

@@ -7,6 +7,7 @@ import { type Space, spaceAt } from '../../host/space.ts';
 import { failureUnconfined, setKernelParameter } from '../../host/systemd.ts';
 import { exportAt, exportAtPort, prepareClient } from '../../integrations/nfs/client.ts';
 import { dataRunFolder } from '../../integrations/nfs/folder-server.ts';
+import { usualNfsPort } from '../../integrations/nfs/mounts.ts';
 import { forgetRelease, releaseAtShutdown } from '../../integrations/nfs/shutdown.ts';
 import { guardsPort } from '../../integrations/nftables/table.ts';
 import {
@@ -29,7 +30,6 @@ import { MountPoint } from './mount-point.ts';
 import { OwnFolder, pinOf, removeOwnFolder, safetyOptions } from './own-folder.ts';
 import { needPrograms } from './programs.ts';
 
-const usualNfsPort = 2049;
 const trialTimeoutS = 15;
 /** `clusterctl status` mentions a folder that is this full. */
 const fullPercent = 95;

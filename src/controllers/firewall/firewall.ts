@@ -13,6 +13,7 @@ import type { StoragePolicy } from '../../integrations/nftables/storage-rules.ts
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { dataFoldersIn, foldersOn, isOfMember, sourceOf } from '../../model/data.ts';
+import { fenceOf, newestFence } from '../../model/fence.ts';
 import { service, settingsFrom, settingsIn } from '../../model/firewall.ts';
 import { isIpv4, nfsPort } from '../../model/home.ts';
 import { keeperStatus } from '../../model/namespaces.ts';
@@ -102,8 +103,10 @@ class FirewallRole implements RoleGroup {
       await reservePorts(host, ofServices).catch(() => {});
       return [{ ...report, ...failedWith(error), step: 'table' }];
     }
+    const fence = newestFence(view);
     const ready = {
       ...report,
+      ...(fence !== undefined && { status: { ...status, newestFence: fence } }),
       state: 'ready',
       settingsVersion: view.settings[service]?.version ?? 0,
     } as const;
@@ -217,7 +220,7 @@ async function storagePolicy(
     ownIp: view.self.ip,
     serverIp: members.find(({ id }) => id === view.storage.volume?.server.node)?.ip,
     members: members.map(({ ip }) => ip),
-    admitted: members.filter(each => !isOpen(each)).map(({ ip }) => ip),
+    admitted: members.filter(each => !isOpen(each) && !fenceOf(view, each.id)).map(({ ip }) => ip),
     folders: dataFoldersIn(view)
       .filter(isOfMember)
       .map(each => ({

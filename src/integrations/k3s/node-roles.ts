@@ -12,6 +12,7 @@ import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Fence } from '../../reconcile/fencing.ts';
 import { type Retry, reconcile, Waiting } from '../../reconcile/reconciler.ts';
+import { workBan } from '../../reconcile/work-ban.ts';
 import { K3sAgent } from './agent.ts';
 import type { Kube } from './api/kube-client.ts';
 import { ownStatus } from './api/member-requests.ts';
@@ -74,6 +75,11 @@ export class NodeRoles implements RoleGroup {
         const reports = await released(host, view, installation);
         if (reports?.[0]?.state !== 'failing') await this.#means.podShare.release(host);
         return reports ?? (await absence(host, view, this.#means.markFile));
+      }
+      const ban = await workBan(host, view);
+      if (ban !== undefined) {
+        this.#means.restarts.fixed();
+        throw new Waiting('start', ban);
       }
       // If k3s is still running in its previous role, stop it before starting it in the new role.
       if (installation && installation.kind !== assignment.role && (await isRunning(host, installation.kind)))

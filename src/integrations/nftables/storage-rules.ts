@@ -9,7 +9,7 @@ export interface StoragePolicy {
   readonly serverIp: string | undefined;
   /** The IPv4 addresses of the members. */
   readonly members: readonly string[];
-  /** Those of them that may connect, because their own firewall works. */
+  /** Those of them that may connect, because their own firewall works and they are not fenced. */
   readonly admitted: readonly string[];
   /** The data folders on members. `serverIp` is undefined while the machine is no member. */
   readonly folders: readonly { readonly port: number; readonly serverIp: string | undefined }[];

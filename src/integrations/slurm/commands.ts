@@ -155,6 +155,13 @@ export function isOurDrain(node: SlurmNode): boolean {
   return isDrained(node) && node.reason.startsWith(drainMark);
 }
 
+/** Makes slurmctld requeue or end the node's jobs. The node leaves that state when slurmd registers (ReturnToService). @throws ServiceError */
+export async function setDown(host: Host, node: SlurmNode, why: string): Promise<void> {
+  // Keep the reason of an operator's drain.
+  const reason = isDrained(node) && !isOurDrain(node) ? node.reason : `${drainMark}${why}`;
+  await scontrol(host, ['update', `nodename=${node.name}`, 'state=down', `reason=${reason}`]);
+}
+
 /** @throws ServiceError */
 export async function listNodes(host: Host): Promise<SlurmNode[]> {
   // If slurmctld has no nodes, scontrol exits with 0 or 1, depending on the version.

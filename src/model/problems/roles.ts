@@ -34,6 +34,12 @@ export const roles = {
     text: 'the agent had to {action} several times, and now waits between attempts',
     fix: 'see {place}',
   },
+  'fence-stays': {
+    severity: 'error',
+    text: '{member} gets no shared folders until its former jobs and pods have ended: {cause}',
+    fix: 'run "clusterctl member reboot {member} --force"',
+    afterMs: recoveryMs,
+  },
   'role-moved': { severity: 'progress', text: '{role} has moved to another machine' },
   'stale-token': {
     severity: 'error',

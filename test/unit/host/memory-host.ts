@@ -328,6 +328,8 @@ export class SlurmWorld {
     }
     const path = `${nodesFolder}${subject.startsWith('nodename=') ? subject.slice(9) : args.at(-1)}`;
     if (controller.text(path) === '') return refuse(`Node ${path} not found`);
+    if (changes.includes('state=down'))
+      for (const [id, node] of this.jobs) if (path === `${nodesFolder}${node}`) this.jobs.delete(id);
     if (verb === 'delete') controller.files.delete(path);
     else if (verb === 'update') updateNode(controller, path, changes);
     else return { stdout: this.#nodeLine(controller, path) };

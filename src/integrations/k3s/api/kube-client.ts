@@ -24,6 +24,9 @@ const leaseShape = z.object({
   metadata: z.object({ name: z.string() }),
   spec: z.object({ renewTime: z.string().optional() }),
 });
+export const volumesShape = z
+  .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }))
+  .default([]);
 const podShape = z.object({
   metadata: z.object({
     namespace: z.string(),
@@ -36,6 +39,7 @@ const podShape = z.object({
     deletionTimestamp: z.string().optional(),
     deletionGracePeriodSeconds: z.number().optional(),
   }),
+  spec: z.object({ volumes: volumesShape }).prefault({}),
   status: z.object({ phase: z.string().default('') }),
 });
 const eventShape = z.object({
@@ -81,6 +85,8 @@ export interface KubePod {
   readonly leaving: boolean;
   /** The wall-clock time at which the grace period of a leaving pod ends. */
   readonly dueAtMs?: number;
+  /** Set for a leaving pod with a volume claim. It could still write to files that its successor uses. */
+  readonly hasClaims?: true;
 }
 
 /** Changes to a Node. Omitted fields are left unchanged. */
@@ -274,7 +280,7 @@ function nodeFrom(
   };
 }
 
-function podFrom({ metadata, status }: z.infer<typeof podShape>): KubePod {
+function podFrom({ metadata, spec, status }: z.infer<typeof podShape>): KubePod {
   const { namespace, name, uid, annotations, ownerReferences, deletionTimestamp } = metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   const isMirror = annotations['kubernetes.io/config.mirror'] !== undefined;
@@ -293,5 +299,7 @@ function podFrom({ metadata, status }: z.infer<typeof podShape>): KubePod {
   };
   const kind = kindOfPod();
   if (deletionTimestamp === undefined) return { namespace, name, uid, kind, leaving: false };
-  return { namespace, name, uid, kind, leaving: true, dueAtMs: Date.parse(deletionTimestamp) };
+  const hasClaims = spec.volumes.some(each => each.persistentVolumeClaim);
+  const dueAtMs = Date.parse(deletionTimestamp);
+  return { namespace, name, uid, kind, leaving: true, dueAtMs, ...(hasClaims && { hasClaims }) };
 }

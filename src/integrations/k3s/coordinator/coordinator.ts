@@ -2,6 +2,8 @@
 // removes nodes, and reports to the leader which members have left Kubernetes.
 
 import type { Host } from '../../../host/host.ts';
+import { isHere } from '../../../model/drains.ts';
+import { isShutOut, podsKeptMs } from '../../../model/fence.ts';
 import { hasJoined } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
 import { reportListMax } from '../../../model/limits.ts';
@@ -12,7 +14,7 @@ import { failedWith, withProblems } from '../../../model/report.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { StatusOfKind } from '../../../model/statuses.ts';
 import { ageMsOf } from '../../../model/time.ts';
-import type { ClusterView } from '../../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
 import type { Fence } from '../../../reconcile/fencing.ts';
@@ -58,6 +60,8 @@ export class Coordinator implements RoleGroup {
   #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: Number.NEGATIVE_INFINITY };
   /** UIDs of pods that a PodDisruptionBudget protects from eviction. */
   readonly #forbidden = new Set<string>();
+  /** The names of the absent members whose pods wait for a fence. */
+  readonly #strandedOn = new Set<string>();
   /** Wall-clock time at which the coordinator first noticed each orphaned etcd member and each server that went down while joining. */
   #lostSince: ReadonlyMap<string, number> = new Map();
   #last: ServiceReport | undefined;
@@ -175,6 +179,7 @@ export class Coordinator implements RoleGroup {
       orphans.filter(({ id, isLeaving }) => (isLeaving || isLong(id)) === isDue),
     );
     this.#forbidden.clear();
+    this.#strandedOn.clear();
     const problems = await this.#workOn(view, [
       ...due.map(orphan => ({ name: nodeNameOf(orphan), run: () => this.#removeOrphan(view, seen, orphan) })),
       ...seen.nodes.map(node => ({ name: node.name, run: () => this.#keepNode(view, seen, node) })),
@@ -194,6 +199,7 @@ export class Coordinator implements RoleGroup {
     const rank = ({ isGone, isDrained }: Leave) => 2 * Number(isGone) + Number(isDrained);
     const status = {
       lostServers: lostServers.slice(0, reportListMax),
+      ...(this.#strandedOn.size > 0 && { strandedOn: [...this.#strandedOn].slice(0, reportListMax) }),
       leaves: leaves.toSorted((a, b) => rank(b) - rank(a)).slice(0, reportListMax),
     };
     return { status, detail: oneLine(details.join('; ')) };
@@ -242,9 +248,7 @@ export class Coordinator implements RoleGroup {
     }
     const change = changeDue(view, node, member);
     if (change) return await kube.changeNode(node.name, change);
-    // A StatefulSet replaces a pod only once its kubelet has confirmed the end, which a dead machine never does.
-    if (member.state === 'dead' && node.leaseAgeMs >= lostWaitMs)
-      for (const pod of await kube.podsOn(node.name)) if (pod.leaving) await kube.forgetPod(pod);
+    if (!isHere(member) && !node.ready) await this.#forgetLostPods(view, node, member);
     const draining = drainingOf(view, member);
     if (!draining || draining.isCordonOnly) return;
     const pods = staying(seen.pods.get(node.name) ?? []);
@@ -254,7 +258,18 @@ export class Coordinator implements RoleGroup {
       if (force) await kube.deletePod(pod);
       else if (pod.kind === 'movable' && !(await kube.evict(pod))) this.#forbidden.add(pod.uid);
     }
-    if (force) for (const pod of overdue(pods, view)) await kube.forgetPod(pod);
+    const mayForget = ({ hasClaims }: KubePod) => isHere(member) || !hasClaims;
+    if (force) for (const pod of overdue(pods, view).filter(mayForget)) await kube.forgetPod(pod);
+  }
+
+  /** A pod is replaced in a StatefulSet, or on its volume, only once its kubelet has confirmed the end. An absent machine never does. */
+  async #forgetLostPods(view: ClusterView, node: KubeNode, member: ViewNode): Promise<void> {
+    const isLong = member.state === 'dead' && node.leaseAgeMs >= lostWaitMs;
+    const isHarmless = isShutOut(view, member, podsKeptMs);
+    for (const pod of (await this.#kube.podsOn(node.name)).filter(({ leaving }) => leaving)) {
+      if (isHarmless || (isLong && !pod.hasClaims)) await this.#kube.forgetPod(pod);
+      else if (pod.hasClaims) this.#strandedOn.add(member.name);
+    }
   }
 
   /** Tells the leader whether the node of a `leave` operation has been drained or removed, and what the operation is waiting for. */

@@ -160,8 +160,8 @@ SlurmctldTimeout=30
 # Outlast a network gap or a pause of the controller.
 MessageTimeout=${messageTimeoutS}
 BatchStartTimeout=${messageTimeoutS}
-${local === undefined ? '' : `TCPTimeout=${nodeConnectTimeoutS}\n`}# The controller drains a silent node within seconds, so these limits only decide when its running jobs are given up.
-SlurmdTimeout=${settings.keepJobsMinutes * 60}
+${local === undefined ? '' : `TCPTimeout=${nodeConnectTimeoutS}\n`}# The agent drains a silent node within seconds. It gives up the node's jobs only once they can change no file any more.
+SlurmdTimeout=0
 # Without this limit, an srun or salloc that dies unnoticed, for example during a failover, would keep its CPUs forever.
 InactiveLimit=${settings.keepJobsMinutes * 60}
 MaxNodeCount=${slurmNodesMax}

@@ -16,7 +16,7 @@ import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
 import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
 import { endedAllocations, endedJobs } from './ended-jobs.ts';
 import { keepNodes } from './node-states.ts';
-import { strandedJobs } from './stranded-jobs.ts';
+import { StrandedJobs } from './stranded-jobs.ts';
 import { submitterWatch } from './submitters.ts';
 
 export function controllerMaintenance(parts: {
@@ -36,7 +36,11 @@ export function controllerMaintenance(parts: {
         await keepNodes(host, view);
       },
     },
-    { what: 'cannot list the jobs of absent machines', run: strandedJobs },
+    {
+      what: 'cannot look after the jobs of absent machines',
+      warns: 'slurm-upkeep',
+      run: new StrandedJobs().keep,
+    },
     {
       what: 'cannot create a log file',
       async run(host) {

@@ -29,7 +29,7 @@ import { deleteNode, restoreReservations } from './reservations.ts';
  */
 export async function keepNodes(
   host: Host,
-  view: Pick<ClusterView, 'nodes' | 'settings'> & Clocks,
+  view: Pick<ClusterView, 'nodes' | 'settings' | 'assignments'> & Clocks,
 ): Promise<void> {
   const present = await listNodes(host);
   // A reservation that cannot be restored must not keep its node, or the others, from their work.
@@ -44,8 +44,13 @@ export async function keepNodes(
   if (failure) throw failure;
 }
 
-async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: Clocks): Promise<void> {
-  const reason = drainReason(member);
+async function keepNode(
+  host: Host,
+  node: SlurmNode,
+  member: ViewNode,
+  view: Pick<ClusterView, 'assignments'> & Clocks,
+): Promise<void> {
+  const reason = drainReason(view, member);
   const update = ['update', `nodename=${node.name}`];
   // Restoring a reservation may have resumed the node already.
   if (isOurDrain(node) && reason === undefined)
@@ -54,7 +59,7 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: C
   if (reason !== undefined && isOutdated)
     await scontrol(host, [...update, 'state=drain', `reason=${reason}`]);
   const { requeueAtMs = 0 } = member.drain ?? {};
-  const isDue = requeueAtMs > 0 && ageMsOf(clocks, requeueAtMs) >= 0;
+  const isDue = requeueAtMs > 0 && ageMsOf(view, requeueAtMs) >= 0;
   // systemd is about to kill the jobs, which would then count as failed.
   if (!isDue && !isShuttingDown(member)) return;
   // Skip jobs that are completing, or whose owners have disabled requeueing.
@@ -65,7 +70,7 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, clocks: C
 
 async function removeNode(
   host: Host,
-  view: Pick<ClusterView, 'nodes' | 'wallMs'>,
+  view: Pick<ClusterView, 'assignments' | 'nodes' | 'wallMs'>,
   name: string,
 ): Promise<void> {
   // Mark the node as down first. slurmctld then requeues the node's jobs, and terminates them if the machine is reachable.
@@ -93,14 +98,18 @@ async function keepPartitions(
   }
 }
 
+export interface JobOnNode {
+  readonly id: string;
+  readonly user: string;
+  /** Whether slurmctld has ended the job, and waits for the node to confirm that. */
+  readonly isEnding: boolean;
+}
+
 /** Lists up to `nodeJobsMax` jobs that are running or completing on a node. @throws ServiceError when slurmctld does not respond */
-export async function jobsOn(
-  host: Host,
-  node: string,
-): Promise<readonly { readonly id: string; readonly user: string }[]> {
+export async function jobsOn(host: Host, node: string): Promise<readonly JobOnNode[]> {
   const states = 'running,suspended,completing,stopped';
-  const jobs = await squeue(host, '--nodelist', node, '--states', states, '--format', '%A %u');
-  return [...jobs.matchAll(/^ *(\d+) (\S+)/gm)]
+  const jobs = await squeue(host, '--nodelist', node, '--states', states, '--format', '%A %u %T');
+  return [...jobs.matchAll(/^ *(\d+) (\S+)( COMPLETING)?/gm)]
     .slice(0, nodeJobsMax)
-    .map(([, id = '', user = '']) => ({ id, user }));
+    .map(([, id = '', user = '', completing]) => ({ id, user, isEnding: completing !== undefined }));
 }

@@ -35,7 +35,7 @@ export const keptShape = z.object({
   detachedJobs: z.array(z.string()).optional(),
 });
 type Kept = z.infer<typeof keptShape>;
-type View = Pick<ClusterView, 'nodes' | 'wallMs'>;
+type View = Pick<ClusterView, 'assignments' | 'nodes' | 'wallMs'>;
 
 const guard = `${ownPrefix}guard`;
 /** The guard ends by itself after this time, if the agent crashes. */
@@ -136,7 +136,7 @@ function isOutOfService(node: SlurmNode, view: View): boolean {
   return (
     hasForeignDrain ||
     node.words.includes('down') ||
-    (member !== undefined && drainReason(member) !== undefined)
+    (member !== undefined && drainReason(view, member) !== undefined)
   );
 }
 

@@ -1,10 +1,10 @@
-// Requeues a node's jobs as soon as the node has rebooted. SLURM would keep them until SlurmdTimeout, and it never notices that a job has
-// lost a node other than its first.
+// Requeues a node's jobs as soon as the node has rebooted. SLURM itself never notices that a job has lost
+// a node other than its first.
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { hasNoProcess } from '../../../host/pgrep.ts';
-import { drainMark, isDrained, isOurDrain, nodesFrom, scontrol, squeue } from '../commands.ts';
+import { nodesFrom, scontrol, setDown, squeue } from '../commands.ts';
 import { files, folders } from '../names.ts';
 
 async function hasRunSinceBoot(host: Host): Promise<boolean> {
@@ -31,10 +31,7 @@ export async function giveUpJobs(host: Host, name: string): Promise<void> {
   const [node] = nodesFrom(await scontrol(host, show, /not found|Invalid node name/i));
   if (!node?.words.some(word => /^(allocated|mixed|completing)$/.test(word))) return;
   if (!hasRebooted && !(await hasOnlyEndedJobs(host, name))) return;
-  // Keep the reason of an operator's drain. The node leaves the down state when slurmd registers (ReturnToService).
-  const own = `${drainMark}${hasRebooted ? 'rebooted' : 'slurmd died'}`;
-  const reason = isDrained(node) && !isOurDrain(node) ? node.reason : own;
-  await scontrol(host, ['update', `nodename=${name}`, 'state=down', `reason=${reason}`]);
+  await setDown(host, node, hasRebooted ? 'rebooted' : 'slurmd died');
 }
 
 /** A node that goes down loses its running jobs too. Beside those, slurmctld has to ask again, which it does within 160 s (re_kill_job). */

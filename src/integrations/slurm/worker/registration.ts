@@ -78,7 +78,7 @@ export async function missingRegistrationStep(
   const state = stateOf(node);
   if (state === 'drain' && (drains || !isOurDrain(node))) return undefined;
   if (state === 'drain') return waiting('registered', `waiting for the controller to resume ${name}`);
-  // After a network gap, slurmctld would not ask again for a third of SlurmdTimeout.
+  // After a network gap, slurmctld would not ask again for 100 s.
   if (state === 'not_responding')
     return step(`tell the controller that ${name} responds again`, async () => {
       await registerAgain(host);

@@ -13,6 +13,7 @@ import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import type { Ledger } from '../../../reconcile/ledger.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
+import { workBan } from '../../../reconcile/work-ban.ts';
 import { registeringReason, type SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines, nodeConfText } from '../config/node-conf.ts';
@@ -111,6 +112,8 @@ export async function missingWorkerStep(
 async function startBlocker(host: Host, view: ClusterView, controller: ViewNode): Promise<Step | undefined> {
   if ((await host.which('slurmd')) === undefined)
     return failure('slurmd', 'slurmd is not installed', missingProgram('slurmd', 'slurmd'));
+  const ban = await workBan(host, view);
+  if (ban !== undefined) return waiting('slurmd', ban);
   const here = versionOf(ownNode(view));
   const there = versionOf(controller);
   const release = releaseOf(here);

@@ -57,7 +57,7 @@ test("a node is drained if its member is drained or left, but not if an operator
     const stdout = `NodeName=borea State=${node} [root@2026-11-23T21:52:58] Comment=clusteros:b\n`;
     host.programs.set('scontrol', () => ({ stdout }));
     const nodes = [viewNode({ id: 'b', name: 'borea', ...member })];
-    await keepNodes(host, { nodes, ...clocksAt(9), settings: {} });
+    await keepNodes(host, { nodes, ...clocksAt(9), settings: {}, assignments: [] });
     const change = expected && `scontrol update nodename=borea state=drain reason=${expected}`;
     assert.deepEqual(host.commands.slice(1), change === undefined ? [] : [change], node);
   }
