@@ -20,6 +20,7 @@ import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
 import { Kubeconfigs } from './kubeconfigs.ts';
 import { ThrottleGroup } from './throttle-group.ts';
+import { VolumeGroup } from './volume-group.ts';
 
 /** A change of the users starts a pass at once. Only new nodes and revoked accounts wait for the next one. */
 const restMs = 30_000;
@@ -36,6 +37,7 @@ export function namespacesController(
       machineGroup(),
       new ThrottleGroup(objects),
       new Kubeconfigs(counterparts),
+      new VolumeGroup(objects),
     ],
     withdraw: host => keepApiAddress(host, false).then(() => undefined),
   } satisfies Controller;

@@ -111,3 +111,7 @@ export const etcdAnnotations = {
   remove: 'etcd.k3s.cattle.io/remove',
   removed: 'etcd.k3s.cattle.io/removed-node-name',
 } as const;
+
+export const hostLabel = 'kubernetes.io/hostname';
+/** Marks a pod to whose nodeSelector we have added the machine that uses its ReadWriteOnce volume. */
+export const pinAnnotation = 'clusteros.io/follows-volume';

@@ -73,6 +73,12 @@ export const kubernetes = {
     text: 'one user could fill the datastore of Kubernetes: {cause}',
     explainedByAny: ['k3s-down'],
   },
+  'pods-gated': {
+    severity: 'warning',
+    text: 'new pods with volume claims do not start: {cause}',
+    afterMs: retryMs,
+    explainedByAny: ['k3s-down'],
+  },
   'namespace-incomplete': {
     severity: 'warning',
     text: 'namespace {namespace}: {cause}',

@@ -1,6 +1,7 @@
 // Decides which objects belong into a backup, and removes what ties them to one cluster. Pure.
 import { z } from 'zod';
 import type { KubeObject, Manifest } from '../api/objects.ts';
+import { hostLabel, pinAnnotation } from '../names.ts';
 import { accountsNamespace, managedBy } from '../tenants/names.ts';
 
 const transient =
@@ -52,7 +53,11 @@ const jobLabels = /controller-uid$/;
 
 /** The changes that a kind needs. `spec` is the object's own. */
 const adapters: Readonly<Record<string, (spec: Record<string, unknown>, object: KubeObject) => object>> = {
-  Pod: spec => ({ spec: without(spec, /^(nodeName|ephemeralContainers)$/) }),
+  Pod(spec, { metadata }) {
+    const { [hostLabel]: _pin, ...ownSelector } = fieldsIn(spec.nodeSelector);
+    const unpinned = pinAnnotation in metadata.annotations && { nodeSelector: ownSelector };
+    return { spec: { ...without(spec, /^(nodeName|ephemeralContainers)$/), ...unpinned } };
+  },
   // The node ports stay, because people have bookmarked them.
   Service: spec => ({ spec: spec.clusterIP === 'None' ? spec : without(spec, /^clusterIPs?$/) }),
   Secret: (_spec, { type }) => (type === 'kubernetes.io/service-account-token' ? { data: {} } : {}),
@@ -79,7 +84,7 @@ export function portable(apiVersion: string, kind: string, object: KubeObject): 
   if (isLeftOut(kind, object)) return undefined;
   const { name, namespace, labels, annotations, managedFields } = object.metadata;
   const binding =
-    /^(pv\.kubernetes\.io\/b(ind|ound)-.*|volume\.kubernetes\.io\/selected-node|kubernetes\.io\/service-account\.uid)$/;
+    /^(pv\.kubernetes\.io\/b(ind|ound)-.*|volume\.kubernetes\.io\/selected-node|kubernetes\.io\/service-account\.uid|clusteros\.io\/follows-volume)$/;
   return {
     ...without(object, /^status$/),
     ...adapters[kind]?.(fieldsIn(object.spec), object),

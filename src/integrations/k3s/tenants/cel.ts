@@ -34,19 +34,21 @@ interface Policy {
   readonly variables?: Expressions;
   /** If set, the policy runs once for each object of this core kind in the namespace, which it sees as `params`. */
   readonly forEach?: string;
+  /** Set if the policy is for all namespaces, and not only for those of people. */
+  readonly isEverywhere?: true;
 }
 
 function manifests(
   kind: 'Validating' | 'Mutating',
   name: string,
-  { requests, when, variables = {}, forEach }: Policy,
+  { requests, when, variables = {}, forEach, isEverywhere }: Policy,
   own: { readonly policy: object; readonly binding: object },
 ): readonly Manifest[] {
   const version = `admissionregistration.k8s.io/${kind === 'Mutating' ? 'v1beta1' : 'v1'}`;
   const policyName = `${ownName}-${name}`;
   const spec = {
     failurePolicy: 'Fail',
-    matchConstraints: { namespaceSelector: peoplesNamespaces, resourceRules: requests },
+    matchConstraints: { namespaceSelector: isEverywhere ? {} : peoplesNamespaces, resourceRules: requests },
     matchConditions: named(when === undefined ? {} : { applies: when }),
     variables: named(variables),
     paramKind: forEach && { apiVersion: 'v1', kind: forEach },
