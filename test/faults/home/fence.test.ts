@@ -53,22 +53,25 @@ async function heal(): Promise<void> {
   assert.equal(await asRoot(victim, 'pgrep -fc "[s]tale-writer.py [0-9]" || true'), '0\n');
 }
 
-step('a run changes no file after its job has completed elsewhere', async t => {
+step('a lab has three kinds of file server', async () => {
   lab = await startCluster({ ...storageLab, hosts: 4 });
   [a, b, victim, nas] = lab.hosts as [Host, Host, Host, Host];
   const writer = readFileSync(new URL('../../harness/fixtures/stale-writer.py', import.meta.url));
   for (const host of [b, victim]) host.writeFile('/opt/stale-writer.py', writer);
   nas.writeFile('/etc/exports', '/export *(rw,no_subtree_check)\n');
-  await asRoot(nas, 'mkdir -m 777 /export; systemctl restart nfs-server');
+  await asRoot(nas, 'install -d -m 777 /export; touch /export/README; systemctl restart nfs-server');
   await asRoot(
     a,
-    `install -d -o ada /srv/raid
+    `install -d -o ada /srv/raid; touch /srv/raid/README
 clusterctl home data add raid ${a.name}:/srv/raid --yes --timeout 5m
 clusterctl home data add nas ${nas.ip}:/export --yes --timeout 5m
 clusterctl config show -o json | jq '.slurm.keepJobsMinutes = 1' >cluster.json
 clusterctl config apply -f cluster.json --yes --timeout 5m`,
   );
   await waitForHealthy(a);
+});
+
+step('a run changes no file after its job has completed elsewhere', async t => {
   const untilTold = 'until [ -e /tmp/go ]; do sleep 1; done';
   const login = await victim.spawn(
     asUser(`cd; exec 3>notes; echo open; ${untilTold}; echo kept >&3; exec 3>&-; cat notes`),
