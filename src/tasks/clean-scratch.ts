@@ -1,5 +1,6 @@
-// Deletes what has not been used for long from the scratch folders, and the oldest caches if room is needed. An entry goes as a whole,
-// because an environment or a data set would be broken without its rarely used files. Each folder is read and changed as its owner.
+// Deletes old caches from the scratch folders. Only if room is needed, it also deletes newer caches, and then old data, the oldest first.
+// An entry goes as a whole, because an environment or a data set would be broken without its rarely used files. Each folder is read and
+// changed as its owner.
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { isWithin, mountOf } from '../host/mounts.ts';
 import { bytesOf } from '../host/raw-paths.ts';
@@ -11,6 +12,7 @@ import { type Command, presentMounts, run, stream } from './work.ts';
 type Input = InputOf<'clean-scratch'>;
 type Kind = 'tmpdir' | 'cache' | 'data';
 
+/** Data that was used within this time stays, however full the disk is. */
 const keptMs = 30 * 86_400_000;
 const idleMs = 600_000;
 /** With relatime, the kernel records a read only once a day (mount(8)). */
@@ -164,6 +166,7 @@ export async function cleanScratch({
 }: Input): Promise<OutputOf<'clean-scratch'>> {
   const expired: Entry[] = [];
   const spare: Entry[] = [];
+  const oldData: Entry[] = [];
   for (const owner of folders) {
     const folder = realpathSync(owner.path);
     const { options = [] } = mountOf(presentMounts(), folder) ?? {};
@@ -174,7 +177,8 @@ export async function cleanScratch({
     for (const entry of entries.filter(({ isHeld, kind }) => !isHeld && !(isBlind && kind === 'data'))) {
       const ageMs = nowMs - Math.max(entry.usedAtMs, isBlind ? changedAtMs : 0);
       // A power cut has left this /tmp of a job.
-      if (ageMs > (entry.kind === 'tmpdir' && owner.isIdle ? idleMs : keptMs)) expired.push(entry);
+      const isOld = ageMs > (entry.kind === 'tmpdir' && owner.isIdle ? idleMs : keptMs);
+      if (isOld) (entry.kind === 'data' ? oldData : expired).push(entry);
       else if (entry.kind === 'cache' && owner.isIdle && ageMs > relatimeMs + idleMs) spare.push(entry);
     }
   }
@@ -187,7 +191,8 @@ export async function cleanScratch({
   ];
   const spentMs = new Map<Entry['owner'], number>();
   let freedBytes = 0;
-  for (const [at, entry] of [...expired, ...spare.toSorted((a, b) => a.usedAtMs - b.usedAtMs)].entries()) {
+  const oldestFirst = (all: readonly Entry[]) => all.toSorted((a, b) => a.usedAtMs - b.usedAtMs);
+  for (const [at, entry] of [...expired, ...oldestFirst(spare), ...oldestFirst(oldData)].entries()) {
     if (at >= expired.length && freedBytes >= neededBytes) break;
     const startMs = performance.now();
     const earlierMs = spentMs.get(entry.owner) ?? 0;

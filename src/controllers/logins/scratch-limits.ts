@@ -46,10 +46,10 @@ export function limitFor(
   );
 }
 
-/** Caches give way until this share of the volume is free, and each user has this much below her limit. */
+/** Caches and old data give way until this share of the volume is free, and each user has this much below her limit. */
 const aim = { freeShare: 0.2, headroomShare: 0.05 };
 
-/** Returns how much space the caches must give up. Nothing goes for a user who has all that SLURM offers to a job. Pure. */
+/** Returns how much room is needed. Nothing goes for a user who has all that SLURM offers to a job. Pure. */
 export function neededBytes(all: readonly Subvolume[], volume: Volume): number {
   const { bytes, roomBytes } = volume;
   const forUsers = all

@@ -1,4 +1,4 @@
-// Gives each user a folder on this machine's own disk, points the TMPDIR of logins there, and deletes what has not been used for a month.
+// Gives each user a folder on this machine's own disk, points the TMPDIR of logins there, and makes room when it is needed.
 
 import { z } from 'zod';
 import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
@@ -173,7 +173,7 @@ export class ScratchFolders {
   }
 }
 
-/** How much the caches must give up now. */
+/** How much room the cleaning must make now. */
 export const neededBytesOn = async (host: Host, scratch: Scratch): Promise<number> =>
   neededBytes(scratch.volume ? await subvolumesOn(host, scratch.volume) : [], scratch);
 

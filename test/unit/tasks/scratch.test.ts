@@ -44,7 +44,24 @@ test('only as many caches go as are needed, the oldest of all users first', asyn
   assert.equal(await clean(10, 100), 'ada/.cache/today/f ada/data/f');
 });
 
-test('a folder goes as a whole after a month, unless a file in it was read, or is open', async t => {
+test('data goes only when its room is needed, after the caches, and the oldest of all users first', async t => {
+  const { clean } = await scratchWith(
+    t,
+    fileReadOn(1, 'bob/first/f') +
+      fileReadOn(2, 'ada/.tmp/second/f') +
+      fileReadOn(3, 'ada/third/f') +
+      fileReadOn(390, 'ada/recent/f') +
+      fileReadOn(395, 'bob/.cache/c'),
+  );
+  const left = 'ada/recent/f ada/third/f';
+  assert.equal(await clean(400, 0), `ada/.tmp/second/f ${left} bob/.cache/c bob/first/f`);
+  assert.equal(await clean(400, 1), `ada/.tmp/second/f ${left} bob/first/f`);
+  assert.equal(await clean(400, 1), `ada/.tmp/second/f ${left}`);
+  assert.equal(await clean(400, 1), left);
+  assert.equal(await clean(400, 100), 'ada/recent/f');
+});
+
+test('a folder goes as a whole, unless a file in it was read within a month, or is open', async t => {
   const { cwd, clean } = await scratchWith(
     t,
     ['ada/unused/f', 'ada/read/rare', 'bob/open/f'].map(each => fileReadOn(0, each)).join('') +
