@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 # The configuration of a small lab. Check it with "clusterctl config diff -f cluster.yaml", and apply it with "clusterctl config apply".
-# Everything that this file leaves out has its default. "clusterctl config show" prints all fields.
+# What this file leaves out gets its default, and "apply" asks first if that is a change. "clusterctl config show" prints all fields.
 
 users:
   - name: ada
@@ -10,6 +10,13 @@ users:
     maxGpus: 2
 
 packages:
+  # A new cluster has these for MPI.
+  - openmpi-bin
+  - libopenmpi-dev
+  - libpmix-dev
+  - gcc
+  - g++
+  # The lab's own.
   - htop
   - { name: nvtop, tags: { gpu: a100 } }
 
@@ -21,12 +28,12 @@ slurm:
   partitions:
     - { name: main, default: true }
     - { name: gpu, tags: { gpu: a100 }, maxTime: "2-00:00:00" }
-  # accounting: { enabled: true }
+  accounting: { enabled: true } # as in a new cluster
 
 shares:
   - { tags: { kind: workstation }, desktopCores: 4 }
 
-# home: { storage: replicated }
+home: { storage: replicated } # as in a new cluster
 # backup: { repository: "sftp:lab@nas:backup" } # needs the package restic
 
 access:

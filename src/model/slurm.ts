@@ -74,7 +74,12 @@ const partition = z.strictObject({
     .describe('Additional keys for the PartitionName line of slurm.conf, such as `{PriorityTier: 10}`.'),
 });
 const accounting = z.strictObject({
-  enabled: z.boolean().default(false).describe('Whether to record jobs for `sacct`.'),
+  enabled: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Whether to record jobs for `sacct`. Fair share and the limits of users need it. `clusterctl init` turns it on.',
+    ),
   pending: z
     .boolean()
     .optional()

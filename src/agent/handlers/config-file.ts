@@ -58,7 +58,7 @@ export function configFrom(value: unknown, blame: Blame): ClusterConfig {
 export function readConfig(
   text: string,
   fileName: string,
-): { readonly config: ClusterConfig; readonly blame: Blame } {
+): { readonly config: ClusterConfig; readonly given: unknown; readonly blame: Blame } {
   const lineCounter = new LineCounter();
   let read: { readonly root: unknown; readonly value: unknown };
   try {
@@ -82,7 +82,7 @@ export function readConfig(
   const given = isMap(root)
     ? Object.fromEntries(Object.entries(Object(value)).filter(([, each]) => each !== null))
     : value;
-  return { config: configFrom(given, blame), blame };
+  return { config: configFrom(given, blame), given, blame };
 }
 
 /** Where the value at `path` begins, or else the nearest thing that contains it. */

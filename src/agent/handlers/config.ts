@@ -34,6 +34,7 @@ import { waitLimitMs } from '../request/handler.ts';
 import { Refusal, rejected } from '../request/refusal.ts';
 import type { Blame } from './config-file.ts';
 import { blameField, configFrom, configText, readConfig } from './config-file.ts';
+import { leftOut } from './config-omissions.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
 import { exclusiveOf } from './services.ts';
 
@@ -181,6 +182,8 @@ interface ChangeOptions {
   /** Settings that are stored as secrets, and so are not in the document. */
   readonly secrets?: Sections;
   readonly blame?: Blame;
+  /** The document without its defaults, if a person has written it. */
+  readonly given?: unknown;
   /** Set if the change prepares a restore. */
   readonly isRestored?: boolean;
   /** What the change does on the members, as far as only the caller knows that. */
@@ -189,6 +192,16 @@ interface ChangeOptions {
   readonly noWait?: true;
   /** Runs right after the commit, with the configuration from before it. Resolves with the ID of an operation that it has opened. */
   readonly onCommitted?: (before: ClusterConfig) => Promise<number | undefined>;
+}
+
+/** A file from before a setting was made, or from another cluster, would undo it without saying so. */
+function resetsBy(given: unknown, view: ClusterView, { sections: next }: Plan['command']): readonly string[] {
+  if (given === undefined) return [];
+  const changed = Object.entries(next).map(([section, settings]) => [section, { version: 0, settings }]);
+  const after = presentConfig({ settings: { ...view.settings, ...Object.fromEntries(changed) } });
+  // The next ID rises by itself.
+  const paths = leftOut(given, presentConfig(view), after).filter(path => path !== 'lastId');
+  return paths.length === 0 ? [] : [`reset what the file leaves out: ${paths.join(', ')}`];
 }
 
 /** Returns the plan for a new document. @throws Refusal for its first mistake */
@@ -218,7 +231,9 @@ async function planDocument(
   return {
     ...plan,
     changes: [...plan.changes, ...changes],
-    disruptions: [...new Set([...plan.disruptions, ...disruptions])],
+    disruptions: [
+      ...new Set([...plan.disruptions, ...disruptions, ...resetsBy(options.given, view, plan.command)]),
+    ],
   };
 }
 
@@ -390,10 +405,11 @@ export const applyConfig: Handler<'ApplyConfig'> = async (
   admin,
   { document, fileName, webhook, heartbeatUrl, ...options },
 ) => {
-  const { config, blame } = readConfig(document, fileName);
+  const { config, given, blame } = readConfig(document, fileName);
   return await changeConfig(admin, () => config, {
     ...options,
     blame,
+    ...(fileName !== '' && { given }),
     secrets:
       webhook || heartbeatUrl
         ? { notify: { ...(webhook && { webhook }), ...(heartbeatUrl && { heartbeatUrl }) } }

@@ -16,7 +16,7 @@ import type { Session, Verb } from '../verb.ts';
 const examples = `Examples:
   clusterctl config show > cluster.yaml     # keep this file in git
   clusterctl config diff -f cluster.yaml
-  clusterctl config apply -f cluster.yaml   # omitted fields get their defaults
+  clusterctl config apply -f cluster.yaml   # asks before it resets omitted fields
   clusterctl config edit
 `;
 
@@ -40,7 +40,7 @@ export function addConfig(program: Verb): void {
   ).run(diff);
   withFile(
     'apply',
-    'Apply a configuration file. Makes all of its changes, or none. Asks before it removes a user or ends a job.',
+    'Apply a configuration file. Makes all of its changes, or none. Asks before it removes a user, ends a job, or resets what the file leaves out.',
   )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)

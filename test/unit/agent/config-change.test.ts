@@ -98,14 +98,13 @@ async function newCluster() {
   };
 }
 
-const example = readFileSync(new URL('../../../examples/cluster.yaml', import.meta.url), 'utf8');
-const everything = `${example
-  .replace(/^# (home|backup):/gm, '$1:')
-  .replace('# accounting', 'accounting')
-  .replace(
-    '  - htop',
-    '  - slurmdbd\n  - mariadb-server\n  - conntrack\n  - drbd-utils\n  - nfs-kernel-server\n  - xfsprogs\n  - restic',
-  )}
+// The setup has installed these on a real machine.
+const installed = ['slurmdbd', 'mariadb-server', 'conntrack', 'drbd-utils', 'nfs-kernel-server', 'xfsprogs'];
+const example = readFileSync(new URL('../../../examples/cluster.yaml', import.meta.url), 'utf8').replace(
+  '  - htop',
+  installed.map(name => `  - ${name}`).join('\n'),
+);
+const everything = `${example.replace(/^# backup:/m, 'backup:').replace('  - xfsprogs', '$&\n  - restic')}
 k3s: { servers: 3, serviceCidr: 10.96.0.0/16, roles: { borea: none } }
 notify: { format: slack }
 firewall: { trustedNetworks: [192.168.1.0/24] }
@@ -180,6 +179,36 @@ test('omitted fields have defaults', async () => {
     partitions: [{ name: 'main', default: true }],
     accounting: { enabled: true },
   });
+});
+
+test('a file that leaves out what is on needs a confirmation', async () => {
+  const cluster = await newCluster();
+  const full = {
+    users: [{ name: 'ada', maxGpus: 2 }],
+    slurm: { accounting: { enabled: true }, extra: ['KillWait=60'] },
+    members: { atlas: { tags: { site: 'north' } } },
+    upgrade: { schedule: 'Sun 03:00' },
+  };
+  await cluster.apply(JSON.stringify(full), { force: true });
+  const askedFor = async (change: object) =>
+    (await cluster.apply(JSON.stringify({ ...full, ...change }), { dryRun: true })).disruptions;
+  const accounting =
+    'turn off the accounting, and with it the history of jobs, fair share and the limits of users';
+  const reset = 'reset what the file leaves out:';
+  assert.deepEqual(await askedFor({ slurm: undefined }), [
+    accounting,
+    `${reset} slurm.extra, slurm.accounting.enabled`,
+  ]);
+  assert.deepEqual(await askedFor({ slurm: { accounting: { enabled: false }, extra: [] } }), [accounting]);
+  assert.deepEqual(await askedFor({ users: [{ name: 'ada' }], members: null, upgrade: {} }), [
+    `${reset} users.ada.maxGpus, members.atlas, upgrade.schedule`,
+  ]);
+  assert.deepEqual(
+    await askedFor({ users: [{ name: 'ada', maxGpus: 3 }, { name: 'bob' }], upgrade: { schedule: 'off' } }),
+    [],
+  );
+  await assert.rejects(cluster.apply(JSON.stringify({ ...full, slurm: {} })), { reason: 'disruptive' });
+  assert.equal(presentConfig(cluster.agent.state).slurm.accounting.enabled, true);
 });
 
 test('a change that removes a user needs a confirmation', async () => {

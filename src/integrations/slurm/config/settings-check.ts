@@ -11,6 +11,7 @@ import {
   type SlurmSettings,
   settingsFrom,
   settingsIn,
+  wantsAccounting,
 } from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
 import { countText } from '../../../model/text.ts';
@@ -41,10 +42,16 @@ export const settingsValidator: SettingsValidator = {
     const touched = partitionsOf(before, true).filter(
       ({ name, tags }) => kept.get(name) !== JSON.stringify(tags),
     );
+    const endsAccounting = wantsAccounting(before) && !wantsAccounting(settings);
     return {
       settings,
       changes: changesBetween(before, settings),
-      disruptions: await endedJobs(host, view, touched, settings),
+      disruptions: [
+        ...(await endedJobs(host, view, touched, settings)),
+        ...(endsAccounting
+          ? ['turn off the accounting, and with it the history of jobs, fair share and the limits of users']
+          : []),
+      ],
     };
   },
   retagged(host, view, next) {
