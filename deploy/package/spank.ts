@@ -10,6 +10,7 @@ import {
   fuseHelpers,
   jobCommands,
   jobProgram,
+  openModeVariable,
   pluginFor,
   pluginReleases,
   resolveScript,
@@ -71,6 +72,7 @@ export function spankPlugins(root: string, architecture: ArchitectureName, work:
       SLURM_RELEASE: (year << 16) + (month << 8),
       RESOLVE_SCRIPT: JSON.stringify(resolveScript),
       FOLDER_VARIABLE: JSON.stringify(folderVariable),
+      OPEN_MODE_VARIABLE: JSON.stringify(openModeVariable),
       CONTAINER_SCRIPT: JSON.stringify(containerScript),
     });
     return { path: pluginFor(release), copy };

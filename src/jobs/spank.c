@@ -1,10 +1,11 @@
-// The SPANK plugin that gives srun, sbatch and salloc the option --container-image (spank(8)). It only carries the options to the nodes.
-// It also notes the folder of a step, and keeps a job's request from the jobs that it submits.
+// The SPANK plugin that gives srun, sbatch and salloc the option --container-image (spank(8)). It carries the options to the nodes.
+// It also notes the folder of a step, keeps a job's request from the jobs that it submits, and lets a job that starts again keep its output.
 // It is built without SLURM's headers, once for each release in src/model/containers.ts, which also defines the macros.
 #define _GNU_SOURCE
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 // From slurm/spank.h.
@@ -19,10 +20,17 @@ int spank_remote(spank_t);
 int spank_context(void);
 enum { context_srun = 1, context_allocator = 3 };
 int spank_prepend_task_argv(spank_t, int argc, const char *argv[]);
+int spank_getenv(spank_t, const char *name, char *value, int size);
+int spank_setenv(spank_t, const char *name, const char *value, int overwrite);
+int spank_unsetenv(spank_t, const char *name);
+int spank_job_control_setenv(spank_t, const char *name, const char *value, int overwrite);
 
 // From src/common/slurm_opt.h. SPANK has no call for SLURM's own options, and only its commands have these.
 extern char opt __attribute__((weak));
 char *slurm_option_get(void *options, const char *name) __attribute__((weak));
+int slurm_option_set(void *options, const char *name, const char *value, _Bool early) __attribute__((weak));
+// Only sbatch has this.
+extern char sbopt __attribute__((weak));
 
 const char plugin_name[] = "clusteros";
 const char plugin_type[] = "spank";
@@ -101,6 +109,54 @@ static void note_folder(void) {
   else unsetenv(FOLDER_VARIABLE);
 }
 
+// SLURM empties a job's output either at every start or at none. So the job asks for none, and start_outputs does it at the first one.
+static void note_open_mode(spank_t spank, int is_left_to_lab) {
+  const char *mode = slurm_option_get(&opt, "open-mode");
+  if (!mode && !is_left_to_lab && slurm_option_set(&opt, "open-mode", "append", 0)) fail("cannot set --open-mode");
+  // Unlike the environment, this outlasts --export-file.
+  const char *own_name = &OPEN_MODE_VARIABLE[strlen("SLURM_SPANK_")];
+  if (spank_job_control_setenv(spank, own_name, mode ? mode : "default", 1)) fail("cannot note --open-mode");
+}
+
+// The extended attribute that names the last job that has started with this output. Some file systems have none.
+static const char writer[] = "user.clusteros.job";
+
+static int is_of_other_job(int file, const char *job) {
+  char last[32] = "";
+  return fgetxattr(file, writer, last, sizeof last - 1) > 0 && strcmp(last, job) != 0;
+}
+
+static int has_variable(spank_t spank, const char *variable) {
+  char value[32];
+  return spank_getenv(spank, variable, value, sizeof value) == 0;
+}
+
+// Runs before a batch script, whose standard output and error are its output files.
+static void start_outputs(spank_t spank, int is_left_to_lab) {
+  char mode[16], job[32];
+  if (has_variable(spank, "SLURM_STEP_ID") || spank_getenv(spank, OPEN_MODE_VARIABLE, mode, sizeof mode)) return;
+  if (spank_getenv(spank, "SLURM_JOB_ID", job, sizeof job)) fail("the job has no ID");
+  int is_default = strcmp(mode, "default") == 0 && !is_left_to_lab;
+  int is_restart = has_variable(spank, "SLURM_RESTART_COUNT");
+  spank_unsetenv(spank, OPEN_MODE_VARIABLE);
+  // srun would take it as an option.
+  if (is_default) spank_unsetenv(spank, "SLURM_OPEN_MODE");
+  for (int file = STDOUT_FILENO; is_default && file <= STDERR_FILENO; file++) {
+    // SLURM also counts an attempt that has ended before it came this far.
+    int is_stale = lseek(file, 0, SEEK_END) > 0 && (!is_restart || is_of_other_job(file, job));
+    if (is_stale && ftruncate(file, 0)) fail("cannot empty the job's output");
+    fsetxattr(file, writer, job, strlen(job), 0);
+  }
+  // For task-prolog.sh.
+  long long output = lseek(STDOUT_FILENO, 0, SEEK_END), error = lseek(STDERR_FILENO, 0, SEEK_END);
+  char sizes[48];
+  snprintf(sizes, sizeof sizes, "%lld,%lld", output > 0 ? output : 0, error > 0 ? error : 0);
+  if (!is_restart && (output > 0 || error > 0)) spank_setenv(spank, "SLURM_CLUSTEROS_EARLIER_BYTES", sizes, 1);
+}
+
+// The argument in plugstack.conf, if the lab has set JobFileAppend itself.
+static int has_lab_default(int argc, char **argv) { return argc > 0 && strcmp(argv[0], "lab-open-mode") == 0; }
+
 int slurm_spank_init(spank_t spank, int argc, char **argv) {
   if (spank_context() == context_allocator && getenv("SLURM_JOB_ID")) forget_outer_job();
   for (int at = 0; at < option_count; at++) {
@@ -117,6 +173,7 @@ int slurm_spank_init(spank_t spank, int argc, char **argv) {
 int slurm_spank_init_post_opt(spank_t spank, int argc, char **argv) {
   if (spank_remote(spank)) return 0;
   if (spank_context() == context_srun) note_folder();
+  if (&sbopt && slurm_option_set) note_open_mode(spank, has_lab_default(argc, argv));
   for (int at = 0; at < option_count; at++)
     if (given[at] && !given[image] && !given[name]) fail("the options for a container need --container-image");
   if (given[save]) fail("--container-save is not supported\nhint: create an image with \"apptainer build\"");
@@ -135,6 +192,7 @@ int slurm_spank_init_post_opt(spank_t spank, int argc, char **argv) {
 
 // Runs as the user, just before the task.
 int slurm_spank_task_init(spank_t spank, int argc, char **argv) {
+  start_outputs(spank, has_lab_default(argc, argv));
   if (!given[image] && !given[name]) return 0;
   const char *words[option_count + 2] = {CONTAINER_SCRIPT};
   int count = 1;

@@ -14,5 +14,7 @@ export const pluginReleases: readonly string[] = ['23.11', '24.05', '24.11', '25
 export const pluginFor = (release: string) => `/usr/lib/clusteros/spank-${release}.so`;
 /** Has the folder in which a job or a step is meant to start. */
 export const folderVariable = 'SLURM_CLUSTEROS_FOLDER';
+/** Has the `--open-mode` that sbatch was given: `a`, `t` or `default`. SLURM puts SLURM_SPANK_ before the variables of a plugin. */
+export const openModeVariable = 'SLURM_SPANK_CLUSTEROS_OPEN_MODE';
 /** Has the cp of jobs (src/jobs/cp.sh). */
 export const jobCommands = '/usr/lib/clusteros/job-commands';

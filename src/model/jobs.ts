@@ -75,6 +75,16 @@ const shortageShape = z.object({
 });
 export type Shortage = z.infer<typeof shortageShape>;
 
+/** An output whose name other jobs may have used too. */
+const sharedOutputShape = z.object({
+  path: text,
+  /** What the file had before the job began to append. */
+  earlierBytes: count,
+  /** A job that has had this file since the job started. Empty if none has, and missing if that is unknown. */
+  otherJob: text.optional(),
+});
+export type SharedOutput = z.infer<typeof sharedOutputShape>;
+
 /** For a waiting job, `startedAtMs` is SLURM's estimate. */
 export const jobFactsShape = z.object({
   ...common,
@@ -101,6 +111,7 @@ export const jobFactsShape = z.object({
   cancelledBy: text,
   /** Paths that the job's owner has chosen. */
   outputs: z.array(text),
+  sharedOutputs: z.array(sharedOutputShape).optional(),
   shortage: shortageShape.optional(),
 });
 export type JobFacts = z.infer<typeof jobFactsShape>;

@@ -102,9 +102,14 @@ const slurm = {
   ),
   /** Answers with null for an unknown job. */
   'slurm.job': request(z.object({ id: jobId }), jobFactsShape.nullable()),
-  /** The last lines of a file of this user. */
+  /** The last lines of a file of this user, without its first `skippedBytes`. */
   'slurm.jobOutput': request(
-    z.object({ uid: count, path: text.regex(/^\/[^\0]*$/), lines: count.min(1).max(500).default(20) }),
+    z.object({
+      uid: count,
+      path: text.regex(/^\/[^\0]*$/),
+      lines: count.min(1).max(500).default(20),
+      skippedBytes: count.default(0),
+    }),
     z.object({ text, problem: text }),
   ),
   'slurm.gpuUse': request(z.object({ id: text }), gpuUseShape.nullable()),

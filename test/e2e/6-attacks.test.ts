@@ -184,7 +184,7 @@ step("nobody's subordinate IDs contain a person, and such an ID cannot submit", 
   );
   assert.deepEqual([...new Set(rangesOfEve)], ['eve:2046754816:65536\n'.repeat(2)]);
   const asSubordinate = ['setpriv', '--reuid=2046754817', '--regid=2046754817', '--clear-groups'];
-  const { stderr } = await a.run([...asSubordinate, 'sbatch', '--chdir=/tmp', '--wrap=true']);
+  const { stderr } = await a.run([...asSubordinate, 'sbatch', '--chdir=/', '--wrap=true']);
   assert.match(stderr, /UID 2046754817 has no account/);
   const grant = '--add-subuids 231072-296607 --add-subgids 231072-296607';
   await shell(b, `useradd --system mal; usermod --uid 1400 ${grant} mal`);
@@ -326,7 +326,7 @@ step("a user's lost job does not run inside the agent's unit, and cannot keep th
   const before = await agent();
   // slurmctld saves the first job at once, and the second one up to five seconds later.
   const submit =
-    "runuser -u eve -- sh -c 'cd /tmp; sbatch --hold --wrap true; sleep 1; timeout 0.5 sbatch --hold /tmp/job; true'";
+    "runuser -u eve -- sh -c 'cd /; sbatch --hold --wrap true; sleep 1; timeout 0.5 sbatch --hold /tmp/job; true'";
   let cgroup = '';
   for (let tries = 0; tries < 5 && cgroup === ''; tries++) {
     await shell(host, `${submit}; kill -KILL $(pidof slurmctld)`);

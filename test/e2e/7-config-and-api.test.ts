@@ -162,7 +162,7 @@ test('the removal of a lost machine replaces the keys, although the client and t
   );
   for (const host of [leader, slow]) assert.deepEqual(await keysOf(host), newKeys);
   assert.equal(
-    await exec(asked, 'cd /tmp; srun --mem=10 -N3 hostname | sort | xargs'),
+    await exec(asked, 'cd /; srun --mem=10 -N3 hostname | sort | xargs'),
     'node-a node-b node-c\n',
   );
 });

@@ -4,7 +4,7 @@ import { partitionsOf, timeLimitsOf } from '../../integrations/slurm/config/part
 import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';
 import { service } from '../../integrations/slurm/names.ts';
 import type { Circumstances, Explanation } from '../../integrations/slurm/reports/explain.ts';
-import { explain, stranded } from '../../integrations/slurm/reports/explain.ts';
+import { cannotOpenOutput, explain, stranded } from '../../integrations/slurm/reports/explain.ts';
 import { summed } from '../../integrations/slurm/reports/job-samples.ts';
 import { isShared } from '../../model/folders.ts';
 import { storageInUse } from '../../model/home.ts';
@@ -59,10 +59,22 @@ const onlineNodes = ({ agent }: AdminContext, names: readonly string[]): ViewNod
 
 async function outputAt(
   admin: AdminContext,
-  { uid, nodes }: JobFacts,
+  { uid, nodes, signal, sharedOutputs }: JobFacts,
   path: string,
   lines: number,
 ): Promise<JobOutput> {
+  if (signal === cannotOpenOutput) return { path, problem: 'the job has not written to it' };
+  const { earlierBytes, otherJob } = sharedOutputs?.find(each => each.path === path) ?? {
+    earlierBytes: 0,
+    otherJob: '',
+  };
+  if (otherJob === undefined)
+    return { path, problem: 'SLURM cannot say whether another job has written to it' };
+  if (otherJob !== '')
+    return {
+      path,
+      problem: `job ${otherJob} has written to it too. With %j in its name, each job has its own file`,
+    };
   // A lost node would keep the caller waiting, and any member can read the shared folders.
   const isEverywhere = isShared(path) && storageInUse(admin.agent.view()) !== 'none';
   const own = isEverywhere ? [admin.agent.view().self.name] : [];
@@ -74,7 +86,14 @@ async function outputAt(
     const candidates = onlineNodes(admin, [...own, ...nodes.slice(0, 1)]);
     return {
       path,
-      ...(await askFirst(admin, candidates, offline, 'slurm.jobOutput', { uid, path, lines })).answer,
+      ...(
+        await askFirst(admin, candidates, offline, 'slurm.jobOutput', {
+          uid,
+          path,
+          lines,
+          skippedBytes: earlierBytes,
+        })
+      ).answer,
     };
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
@@ -177,7 +196,7 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
       ? 0
       : Math.max(0, Math.round((job.endedAtMs || agent.wallMs) - job.startedAtMs));
   const [outputs, gpuUse] = await Promise.all([outputsOf(admin, job, usualLines, uid), gpuUseOf(admin, job)]);
-  const { shortage: _shortage, ...facts } = job;
+  const { shortage: _shortage, sharedOutputs: _shared, ...facts } = job;
   return {
     ...facts,
     ...((await explainStranded(admin, job, keepJobsMinutes)) ??

@@ -126,6 +126,9 @@ export const folders = {
 /** job_submit.lua leaves a file with this prefix and a UID in `folders.mail`, for a user whom the accounting does not know. */
 export const newcomerPrefix = 'newcomer.';
 
+/** A job's field Extra has this, and then the sizes that its output and error files had before it began to append, such as `120,0`. */
+export const earlierBytesMark = 'clusteros-earlier-bytes:';
+
 /** The supervisor writes this message to slurmctld's log, so that both the log and `clusterctl` show why slurmctld stopped. */
 export const leaseEndText = 'ClusterOS stopped slurmctld because its lease was not renewed';
 

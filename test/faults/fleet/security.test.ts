@@ -84,7 +84,7 @@ step('a release with a security fix is in status, and waits while its server is 
 step('the weekly window installs it while a job runs on every member', async () => {
   const { a } = world;
   const job = (
-    await asRoot(a, 'sbatch --parsable --nodes=3 --exclusive -o /dev/null --wrap "srun sleep 3d"')
+    await asRoot(a, 'sbatch --parsable --nodes=3 --exclusive -D / -o /dev/null --wrap "srun sleep 3d"')
   ).trim();
   await untilOutput(a, 'squeue -h -o %T', /RUNNING/);
   await asRoot(a, `clusterctl upgrade --schedule "$(date '+%a %H:%M')" --yes`);

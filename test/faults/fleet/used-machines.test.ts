@@ -21,7 +21,7 @@ const packages =
   'dbus e2fsprogs iproute2 libnss-extrausers libpam-systemd login openssh-server procps sudo ufw'.split(' ');
 const person = (name: string, uid: number) =>
   `useradd -m -s /bin/bash -u ${uid} ${name}; echo ${name} >/home/${name}/notes; chown ${name}: /home/${name}/notes`;
-const as = (name: string, script: string) => `runuser -u ${name} -- bash -ec 'cd /tmp; ${script}'`;
+const as = (name: string, script: string) => `runuser -u ${name} -- bash -ec 'cd /; ${script}'`;
 const invite = async () => (await succeeds(world.a, 'clusterctl invite')).stdout;
 const login = (name: string, { ip }: Host, script: string) =>
   attempt(

@@ -58,7 +58,9 @@ test("SLURM saves its queue and its accounts in root's reserve while a user keep
     { timeoutMs: 240_000 },
   );
   const copy = await host.run(
-    asUser(`head -c 100M /dev/urandom >big; salloc --mem=10 -w ${host.name} sbcast big /var/tmp/fill-copy`),
+    asUser(
+      `head -c 100M /dev/urandom >/tmp/big; salloc --mem=10 -w ${host.name} sbcast /tmp/big /var/tmp/fill-copy`,
+    ),
     { timeoutMs: 240_000 },
   );
   assert.match(copy.stderr, /REQUEST_FILE_BCAST/);

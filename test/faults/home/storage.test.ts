@@ -49,7 +49,7 @@ test('local files move into the shared folders once the jobs have ended, and no 
   await atHome(a, `${fillHome}; echo older >both`);
   await atHome(b, 'echo newer >both; truncate -s 10M sparse');
   const job = 'until [ -e /var/tmp/go ]; do sleep 1; done; echo late >~/result';
-  await atHome(c, `sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap '${job}'`);
+  await atHome(c, `sbatch --mem=10 -w node-c -D / -o /dev/null --wrap '${job}'`);
   await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
   const moved = asRoot(a, 'clusterctl home set /lustre/lab --yes --timeout 8m');
   await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
@@ -160,7 +160,7 @@ test('the files move out of the shared storage and back, and wait for a user who
 });
 
 test('a move that waits for a job excludes a removal, and can be cancelled', async () => {
-  await atHome(c, 'sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap "sleep 600"');
+  await atHome(c, 'sbatch --mem=10 -w node-c -D / -o /dev/null --wrap "sleep 600"');
   await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
   const moved = attempt(a, 'clusterctl home set none --yes');
   await untilOutput(a, 'clusterctl status', /\(drain\): node-c: SLURM/);

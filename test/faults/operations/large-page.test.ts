@@ -28,7 +28,7 @@ after(async () => {
 });
 
 const as = async (user: string, script: string) =>
-  (await asRoot(a, `runuser -u ${user} -- bash -e <<'END'\ncd /tmp\n${script}\nEND`)).trim();
+  (await asRoot(a, `runuser -u ${user} -- bash -e <<'END'\ncd /\n${script}\nEND`)).trim();
 const until = (selector: string, hasText: string | RegExp) =>
   page
     .locator(selector)
@@ -71,7 +71,10 @@ time_eligible = @at, time_start = @at := @at + crc32(id_job) % 2400, time_end = 
     await controllerOf(lab),
     `runuser -u slurm -- mariadb --no-defaults --socket=${databaseSocket} slurm_acct_db -e '${spread}'`,
   );
-  failed = await as('ada', `sbatch --parsable --wait -J convert --wrap 'echo reading; ffmpeg' || true`);
+  failed = await as(
+    'ada',
+    `cd; sbatch --parsable --wait -w node-a -J convert --wrap 'echo reading; ffmpeg' || true`,
+  );
   const epochs =
     'for n in $(seq 3000); do echo epoch $n; timeout 0.$((n / 9 % 3 + 1)) sha1sum /dev/zero; sleep 0.7; done';
   training = await as(

@@ -96,10 +96,8 @@ step('a job whose folder is missing fails and says why, wherever its output goes
     ['/scratch/ada/run', ''],
     ['/scratch/ada/run', ''],
     ['/scratch/ada/quiet', '-o /dev/null'],
-    ['/tmp/run', ''],
   ] as const) {
     const output = await submit(folder, options);
-    assert.match(output, /warning: (\/scratch\/ada\/\w+ is not shared|the output will be lost)/);
     const [, job] = /Submitted batch job (\d+)/.exec(output) ?? [];
     assert.match(
       await ada(`clusterctl job show ${job}`),
@@ -110,15 +108,8 @@ step('a job whose folder is missing fails and says why, wherever its output goes
     await fails(`cd /scratch/ada/quiet; ${srun} -w node-b pwd`),
     /its folder \/scratch\/ada\/quiet is missing/,
   );
-  assert.match(await ada('cd /tmp; srun -i none touch result'), /what the job writes in \/tmp will be lost/);
   const inScript = `sbatch -Q -W -N2 -w node-a,node-b -o /dev/null --wrap 'cd $SLURM_TMPDIR; mkdir own; cd own; srun true'`;
   await fails(inScript);
-  assert.equal(
-    await ada(
-      `cd /scratch/ada/quiet; srun -i none -w node-a true 2>&1 | grep -c warning || true; ${srun} -D /tmp pwd`,
-    ),
-    '0\n/tmp\n',
-  );
 });
 
 step('a job that a job submits inherits neither its memory nor its step', async () => {

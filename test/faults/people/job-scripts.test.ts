@@ -122,10 +122,6 @@ step("a job's /tmp and /dev/shm go with it, and its user's own settings stay", a
     '/dev/shm/left\n/tmp/left\n',
   );
   await untilOutput(people.b, 'find /tmp /dev/shm /scratch /var/spool -name left', /^$/);
-  assert.match(
-    await ada('cd /tmp; sbatch --hold --wrap true; scancel --me'),
-    /warning: the output will be lost/,
-  );
 });
 
 step('a link in the scratch folder does not become the /tmp of a job', async () => {

@@ -237,7 +237,7 @@ test('a user with different UIDs on two machines is reported with both UIDs and 
   const [name = ''] = others(controller);
   await exec(hostOf(name), `usermod --uid ${alice + 1} alice`);
   const asAlice = ['setpriv', '--reuid', String(alice), '--regid', '60', '--clear-groups'];
-  const sbatch = ['sbatch', '--parsable', '--mem', '10', '-D', '/tmp', '-o', '/dev/null'];
+  const sbatch = ['sbatch', '--parsable', '--mem', '10', '-D', '/', '-o', '/dev/null'];
   const argv = [...asAlice, ...sbatch, '--wrap', 'sleep 1000'];
   const { stdout, stderr, exitCode } = await hostOf(controller).run(argv);
   assert.equal(exitCode, 0, stderr);

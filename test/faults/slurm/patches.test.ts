@@ -27,8 +27,8 @@ const [stdin, stdout] = [0, 1];
 
 /** A step on the worker that repeats its input. */
 async function startEcho(name: string) {
-  const srun = `srun --job-name=${name} --nodelist=${worker.name} --mem=50 --unbuffered sh -c 'cat; sleep 1d'`;
-  await login.spawn(asUser(`touch ${name}.in; tail -f ${name}.in | ${srun} >${name}.out 2>&1`));
+  const srun = `srun --job-name=${name} --nodelist=${worker.name} --mem=50 --chdir=/ --unbuffered sh -c 'cat; sleep 1d'`;
+  await login.spawn(asUser(`cd /tmp; touch ${name}.in; tail -f ${name}.in | ${srun} >${name}.out 2>&1`));
   const echo = (word: string) =>
     untilOutput(
       login,

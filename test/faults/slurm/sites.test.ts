@@ -53,7 +53,7 @@ step('a job on several nodes stays within one site', async () => {
 });
 
 step('it waits for a site, although idle nodes at different sites could take it', async () => {
-  const sbatch = (options: string) => exec(a, `sbatch --parsable --mem=10 -D /tmp -o /dev/null ${options}`);
+  const sbatch = (options: string) => exec(a, `sbatch --parsable --mem=10 -D / -o /dev/null ${options}`);
   const blocker = await sbatch('--exclusive -w node-a,node-b,node-c --wrap "sleep 600"');
   await untilOutput(a, 'squeue -h -o %T', /RUNNING/);
   const waiting = (await sbatch('-N2 --wrap "sleep 600"')).trim();

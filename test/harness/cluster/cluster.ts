@@ -22,7 +22,7 @@ export const sharedPath = '/lustre/lab';
 export const missingForSoak = () => missingForSystemd() ?? missingForPackage() ?? missingForShim();
 
 /** The command that runs a script as the user. */
-export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', '-c', `cd /tmp; ${script}`];
+export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', '-c', `cd /; ${script}`];
 
 /** Makes programs that start from now on wait in fsync for as many milliseconds as /run/slow-disk says. */
 export function preloadSlowDisk(hosts: readonly Host[]): void {

@@ -26,7 +26,7 @@ const controlTimeoutMs = 200_000;
 
 /** Submits up to two jobs a second. Each job appends its name to a file on the host that runs the job. */
 const submitJobs = `n=0; while sleep 0.5; do n=$((n+1))
-id=$(timeout 10 sbatch --parsable -D /tmp -o /dev/null --mem=10 --wrap="echo job$n >> ${files.ran}") && echo "job$n $id" >> ${files.acknowledged}
+id=$(timeout 10 sbatch --parsable -D / -o /dev/null --mem=10 --wrap="echo job$n >> ${files.ran}") && echo "job$n $id" >> ${files.acknowledged}
 done`;
 
 export class SystemdCluster {

@@ -53,7 +53,7 @@ export class SlurmLoad {
   async #submit(): Promise<void> {
     for (let n = 1; !this.#isOver; n++) {
       const script = `#!/bin/sh\necho job${n} >> ${runsFile}\n`;
-      const argv = ['timeout', '5', 'sbatch', '--parsable', '-D', '/tmp', '-o', '/dev/null', '--mem=10'];
+      const argv = ['timeout', '5', 'sbatch', '--parsable', '-D', '/', '-o', '/dev/null', '--mem=10'];
       const { exitCode, stdout } = await runAsUser(this.#from, [...argv, ...this.#options], {
         input: script,
       });

@@ -14,7 +14,7 @@ export function runAsUser(on: Host, argv: readonly string[], options?: Parameter
 
 /** Submits a shell script. Resolves with the job ID. */
 export async function submit(on: Host, script: string, ...args: string[]): Promise<string> {
-  const argv = ['sbatch', '--parsable', '-D', '/tmp', '-o', '/dev/null', ...args];
+  const argv = ['sbatch', '--parsable', '-D', '/', '-o', '/dev/null', ...args];
   const { exitCode, stdout, stderr } = await runAsUser(on, argv, { input: `#!/bin/sh\n${script}\n` });
   assert.equal(exitCode, 0, stderr);
   return stdout.trim();

@@ -20,7 +20,7 @@ export interface Soaked {
 
 const folder = '/var/tmp/soak';
 const save = `echo saved >>/cluster/home/${user}/$1 || echo $1 >>${folder}/failed-writes`;
-const sbatch = 'sbatch --parsable --mem=10 -D /tmp -o /dev/null';
+const sbatch = 'sbatch --parsable --mem=10 -D / -o /dev/null';
 
 const scripts = {
   short: `echo $1 >>${folder}/ran; ${save}`,

@@ -54,7 +54,7 @@ test('a job writes to a home folder on the NFS server', async () => {
   const isCreated = async () => (await server.run(['test', '-d', '/export/lab/home/ada'])).exitCode === 0;
   await until(member, { what: 'the home folder on the server' }, isCreated);
   const script = 'cd; while true; do date >> log; sleep 1; done';
-  await exec(member, ['runuser', '-u', 'ada', '--', 'sbatch', '--chdir=/tmp', `--wrap=${script}`]);
+  await exec(member, ['runuser', '-u', 'ada', '--', 'sbatch', '--chdir=/', `--wrap=${script}`]);
   await until(
     member,
     { what: 'the job to write its first lines' },

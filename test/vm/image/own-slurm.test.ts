@@ -42,7 +42,7 @@ testUnless(missingForImage())('our SLURM limits the cores and the memory of a jo
     /^clusteros-slurm:/,
   );
   const runJob = (option: string, script: string) =>
-    machine.run(['runuser', '-u', 'games', '--', 'srun', '--chdir=/tmp', option, 'sh', '-c', script], {
+    machine.run(['runuser', '-u', 'games', '--', 'srun', '--chdir=/', option, 'sh', '-c', script], {
       timeoutMs: jobTimeoutMs,
     });
   assert.equal((await runJob('--cpus-per-task=1', 'taskset -pc 0-1 $$ >/dev/null; nproc')).stdout, '1\n');

@@ -16,7 +16,7 @@ import {
 } from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
 import { epilogsKept } from '../limits.ts';
-import { failureMark, files, folders } from '../names.ts';
+import { earlierBytesMark, failureMark, files, folders } from '../names.ts';
 import { type GeneratedFile, generate } from './generated-files.ts';
 
 export interface JobSetup {
@@ -32,17 +32,19 @@ export interface JobSetup {
   readonly release?: string | undefined;
   /** Whether the shared folders are on NFS. */
   readonly hasNfs?: boolean;
+  /** Whether the lab has set JobFileAppend, which the plugin must then leave alone. */
+  readonly hasOwnOpenMode?: boolean;
 }
 
 export function jobFiles(setup: JobSetup): readonly GeneratedFile[] {
-  const { confines, plugin, release = '' } = setup;
+  const { confines, release = '' } = setup;
   return [
     { path: files.prolog, text: prolog, mode: 0o755 },
     { path: files.mailProgram, text: mailProgram, mode: 0o755 },
     { path: files.epilog, text: epilog, mode: 0o755 },
     { path: files.taskProlog, text: taskProlog(setup), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
-    { path: files.pluginsConf, text: pluginsConf(plugin), mode: 0o644 },
+    { path: files.pluginsConf, text: pluginsConf(setup), mode: 0o644 },
     ...(confines ? [{ path: files.cgroupConf, text: cgroupConf(release), mode: 0o644 }] : []),
   ];
 }
@@ -150,6 +152,7 @@ const taskProlog = ({ ips, plugin, device = '', hasNfs }: JobSetup) =>
       scratch_ready: scratchReadyFile,
       modules: modulesFolder,
       lmod_init: '/usr/share/lmod/lmod/init/bash',
+      earlier_mark: earlierBytesMark,
       failure_mark: failureMark,
       missing_folders: folders.missingFolders,
     },
@@ -182,6 +185,6 @@ const containerScript = withVariables(
 );
 
 /** spank(8). The plugin is optional, so that SLURM's commands still work while a package is replaced. */
-const pluginsConf = (plugin: string | undefined) => `${confMark}
+const pluginsConf = ({ plugin, hasOwnOpenMode }: JobSetup) => `${confMark}
 include ${folders.conf}/plugstack.conf
-${plugin === undefined ? '' : `optional ${plugin}\n`}`;
+${plugin === undefined ? '' : `optional ${plugin}${hasOwnOpenMode ? ' lab-open-mode' : ''}\n`}`;

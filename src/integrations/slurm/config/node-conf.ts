@@ -18,7 +18,7 @@ import { generate } from './generated-files.ts';
 import { jobFiles, keepAdoption, namespaceFiles } from './job-files.ts';
 import { keepLocalCommands } from './local-commands.ts';
 import { keepOriginals } from './originals.ts';
-import { allowsNamespaces, slurmConfText } from './slurm-conf.ts';
+import { allowsNamespaces, hasOwnOpenMode, slurmConfText } from './slurm-conf.ts';
 
 /** Marker that stays at the end of slurm.conf until the agent has asked slurmd to reread the file. */
 const unread = '# Not read by slurmd yet.\n';
@@ -73,6 +73,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
     plugin: await pluginOn(host, view),
     release: releaseOf(versionOf(ownNode(view))),
     hasNfs: storage !== 'none' && !isPath(storage),
+    hasOwnOpenMode: hasOwnOpenMode(settingsIn(view)),
   };
   for (const file of [...jobFiles(setup), ...(hasNamespaces(view) ? namespaceFiles : [])])
     if (await generate(host, file)) isNew = true;

@@ -81,8 +81,6 @@ function defaultsOf(conf: SlurmConf): Readonly<Record<string, string | number>> 
     // Otherwise, each task of an MPI program would be a program of its own.
     MpiDefault: conf.hasPmix ? 'pmix' : 'none',
     KillWait: killWaitS,
-    // A requeued job keeps the output of its earlier runs.
-    JobFileAppend: 1,
     // A login may lock only 8 MiB, which is too little for InfiniBand and NCCL.
     ...(!sets(settings, 'PropagateResourceLimits') && { PropagateResourceLimitsExcept: 'MEMLOCK' }),
     // Otherwise, a job that none of its partitions allows would wait for ever.
@@ -99,8 +97,8 @@ function defaultsOf(conf: SlurmConf): Readonly<Record<string, string | number>> 
     ...(isAccounted && fairShare),
     // SLURM then also refuses users without an association (accounting/fair-share.ts).
     ...(isAccounted && { AccountingStorageEnforce: 'limits' }),
-    // The comment says why a job could not start (task-prolog.sh).
-    ...(isAccounted && { AccountingStoreFlags: 'job_comment' }),
+    // task-prolog.sh notes in these why a job could not start, and where its output begins.
+    ...(isAccounted && { AccountingStoreFlags: 'job_comment,job_extra' }),
   };
 }
 
@@ -108,6 +106,7 @@ function defaultsOf(conf: SlurmConf): Readonly<Record<string, string | number>> 
 const valueIn = ({ extra }: SlurmSettings, key: string) =>
   extra.findLast(line => line.toLowerCase().startsWith(`${key.toLowerCase()}=`))?.slice(key.length + 1);
 const sets = (settings: SlurmSettings, key: string) => valueIn(settings, key) !== undefined;
+export const hasOwnOpenMode = (settings: SlurmSettings) => sets(settings, 'JobFileAppend');
 const hasOwnPreemption = (settings: SlurmSettings) => sets(settings, 'PreemptType');
 
 /** Renders slurm.conf(5). The output is deterministic. */
@@ -188,7 +187,7 @@ const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4'
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit|JobFileAppend|PropagateResourceLimitsExcept|EnforcePartLimits|PreemptType|PreemptMode|X11Parameters|PriorityType|Licenses)$/i;
+  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit|PropagateResourceLimitsExcept|EnforcePartLimits|PreemptType|PreemptMode|X11Parameters|PriorityType|Licenses)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SLURM's TaskProlog, which runs before each task. docs/guarantees.md lists all that it sets. Every task pays for each program that is
 # started here, so the usual case starts none.
-: "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${login_tmp:?}" "${spool:?}" "${has_plugin:?}"
+: "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${login_tmp:?}" "${spool:?}" "${has_plugin:?}" "${earlier_mark:?}"
 : "${scratch_ready:?}" "${modules:?}" "${lmod_init:?}" "${failure_mark:?}" "${missing_folders:?}" "${job_commands?}"
 job_path=:$PATH:
 PATH=/usr/bin:/bin
@@ -33,6 +33,11 @@ if [ -z "$SLURM_STEP_ID" ] && was_missing; then
     echo "SLURM has created this folder for the output of a job. Delete this file to let jobs start here." >"$missing_mark"
   )
   refuse ". To use this one, first delete $missing_mark in it on $SLURMD_NODENAME"
+fi
+# The job appends to lines that are not its own (src/jobs/spank.c). "clusterctl job show" leaves those out.
+if [ -n "$SLURM_CLUSTEROS_EARLIER_BYTES" ]; then
+  timeout 10 scontrol update JobId="$SLURM_JOB_ID" Extra="$earlier_mark$SLURM_CLUSTEROS_EARLIER_BYTES" >/dev/null 2>&1
+  echo 'unset SLURM_CLUSTEROS_EARLIER_BYTES'
 fi
 echo 'export SLURM_TMPDIR=/tmp'
 # A cp of the user's own stays before ours.

@@ -33,7 +33,7 @@ function timeText(ms: number): string {
 
 const readOutput = 'The end of its output usually says why.';
 /** slurmstepd reports ESLURMD_IO_ERROR as this signal. */
-const cannotOpenOutput = 53;
+export const cannotOpenOutput = 53;
 
 const bySignal: Readonly<Record<number, Explanation>> = {
   4: {

@@ -1,5 +1,4 @@
 // Collects what SLURM knows about one job. slurmctld knows it until some minutes after its end, and only the accounting knows what it used.
-import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { logEnd } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
@@ -10,75 +9,12 @@ import { sendsRecords } from '../accounting/registration.ts';
 import { outputOf } from '../commands.ts';
 import { slurmQueryTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
+import { type Row, rowsOf } from './job-rows.ts';
+import { outputsOf, sharedOutputsOf } from './output-files.ts';
 import { ask, mibFrom, resourceIn } from './queries.ts';
 import { isRefused, refusedState, waitsForRoom } from './reasons.ts';
 import { needOf, shortageOf } from './shortage.ts';
 import { cancelMark, nameFrom, tasksIn } from './workload.ts';
-
-/** The name of each field in squeue(1) and in sacct(1). */
-const fields = {
-  id: ['JobArrayID', 'JobID'],
-  rawId: ['JobID', 'JobIDRaw'],
-  uid: ['UserId', 'UID'],
-  user: ['UserName', 'User'],
-  state: ['State', 'State'],
-  reason: ['Reason', 'Reason'],
-  exitCode: ['exit_code', 'ExitCode'],
-  partition: ['Partition', 'Partition'],
-  nodes: ['NodeList', 'NodeList'],
-  failedNode: ['', 'FailedNode'],
-  submitted: ['SubmitTime', 'Submit'],
-  started: ['StartTime', 'Start'],
-  ended: ['EndTime', 'End'],
-  limit: ['TimeLimit', 'Timelimit'],
-  resources: ['tres-alloc', 'AllocTRES'],
-  requested: ['', 'ReqTRES'],
-  usage: ['', 'TRESUsageInTot'],
-  cpuTime: ['', 'TotalCPU'],
-  adminComment: ['admin_comment', 'AdminComment'],
-  comment: ['Comment', 'Comment'],
-  dependency: ['Dependency', ''],
-  folder: ['WorkDir', 'WorkDir'],
-  stdout: ['STDOUT', 'StdOut'],
-  stderr: ['STDERR', 'StdErr'],
-  name: ['Name', 'JobName'],
-} as const;
-type Field = keyof typeof fields;
-export type Row = Partial<Record<Field, string>>;
-
-/** Users choose some of the fields, so a random text ends each one. */
-async function rowsOf(host: Host, source: 'squeue' | 'sacct', id: string): Promise<Row[]> {
-  const column = source === 'squeue' ? 0 : 1;
-  // SLURM 22.05 lacks some.
-  const offered = source === 'sacct' ? (await ask(host, ['sacct', '--helpformat'])).split(/\s+/) : undefined;
-  const keys = (Object.keys(fields) as Field[]).filter(
-    key => fields[key][column] !== '' && offered?.includes(fields[key][column]) !== false,
-  );
-  const names = keys.map(key => fields[key][column]);
-  const end = `z${randomUUID()}`;
-  const text = await (source === 'squeue'
-    ? ask(host, ['squeue', '-h', '--all', '--states=all', `--job=${id}`], {
-        SQUEUE_FORMAT2: names.map(name => `${name}:${end}`).join(),
-      })
-    : ask(host, [
-        'sacct',
-        '-anp',
-        '--duplicates',
-        '--noconvert',
-        `--jobs=${id}`,
-        `--delimiter=${end}`,
-        `--format=${names}`,
-      ]));
-  const values = text.split(end);
-  return Array.from({ length: Math.floor(values.length / keys.length) }, (_, row) =>
-    Object.fromEntries(
-      keys.flatMap((key, at) => {
-        const value = values[row * keys.length + at]?.replace(/^\n/, '') ?? '';
-        return /^(\(null\)|None assigned|)$/.test(value) ? [] : [[key, value]];
-      }),
-    ),
-  );
-}
 
 /** The state of the job, or of each task or range of tasks of an array. */
 async function statesOf(host: Host, id: string, isRecorded: boolean): Promise<ReadonlyMap<string, string>> {
@@ -101,30 +37,6 @@ function durationMs(text = ''): number {
   return Math.round(
     (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000,
   );
-}
-
-/** Replaces the symbols of sbatch(1), "filename pattern". */
-export function outputPath(pattern: string, job: Row, node: string): string {
-  const { id = '', rawId = '', user = '', name = '', folder = '' } = job;
-  const [array = '', task = '4294967294'] = id.split('_');
-  const numbers: Readonly<Record<string, string>> = {
-    A: array,
-    a: task,
-    b: task.slice(-1),
-    j: rawId,
-    J: rawId,
-    n: '0',
-    t: '0',
-  };
-  const texts: Readonly<Record<string, string>> = { '%': '%', N: node, s: 'batch', u: user, x: name };
-  const path = pattern.includes('\\')
-    ? pattern.replace(/\\(.)/g, '$1')
-    : pattern.replace(
-        /%(\d*)(.)/g,
-        (all, width, symbol) =>
-          numbers[symbol]?.padStart(Math.min(Number(width), 10), '0') ?? texts[symbol] ?? all,
-      );
-  return path.startsWith('/') ? path : `${folder}/${path}`;
 }
 
 /**
@@ -153,8 +65,7 @@ export function factsFrom(
   const [exitCode = 0, signal = 0] = (job.exitCode ?? '').split(':').map(Number);
   const msOf = (seconds = '') => (Number(seconds) || 0) * 1000;
   const lost = attempts.filter(each => each.state === 'NODE_FAIL' && each.uid === job.uid).at(-1);
-  const outputs =
-    state === 'PENDING' && !lost ? [] : [job.stdout, job.stderr].filter(each => each !== undefined);
+  const hasStarted = lost !== undefined || (state !== 'PENDING' && hosts.length > 0);
   return {
     id: job.id ?? '',
     rawId: job.rawId ?? '',
@@ -184,9 +95,7 @@ export function factsFrom(
     usedMemoryMib: steps.reduce((most, { usage }) => Math.max(most, mibFrom(resourceIn(usage, 'mem'))), 0),
     isStepOutOfMemory: steps.some(each => each.state === 'OUT_OF_MEMORY'),
     cancelledBy: job.adminComment?.startsWith(cancelMark) ? job.adminComment.slice(cancelMark.length) : '',
-    outputs: [...new Set(outputs.map(pattern => outputPath(pattern, job, hosts[0] ?? '')))].filter(
-      path => path !== '/dev/null',
-    ),
+    outputs: hasStarted ? outputsOf(job, hosts[0] ?? '') : [],
   };
 }
 
@@ -245,9 +154,12 @@ async function collect(host: Host, id: string, isRecorded: boolean): Promise<Job
   );
   if (chosen === undefined) return null;
   const task = chosen.replace(/\[(\d+).*/, '$1');
-  const [queued] = await rowsOf(host, 'squeue', task);
-  const recorded = isRecorded ? await rowsOf(host, 'sacct', queued || task === chosen ? task : id) : [];
-  const { nodes, rawId = '' } = queued ?? recorded.findLast(each => !each.id?.includes('.')) ?? {};
+  const [queued] = await rowsOf(host, 'squeue', ['--states=all', `--job=${task}`]);
+  const recorded = isRecorded
+    ? await rowsOf(host, 'sacct', [`--jobs=${queued || task === chosen ? task : id}`])
+    : [];
+  const row = queued ?? recorded.findLast(each => !each.id?.includes('.')) ?? {};
+  const { nodes, rawId = '' } = row;
   if (rawId === '') return null;
   const hosts = nodes
     ? (await outputOf(host, 'listing the machines', ['scontrol', 'show', 'hostnames', nodes]))
@@ -269,6 +181,8 @@ async function collect(host: Host, id: string, isRecorded: boolean): Promise<Job
   return {
     ...facts,
     ...(facts.state === 'PENDING' && (await waitingFacts(host, task, facts.reason))),
+    sharedOutputs:
+      facts.outputs.length > 0 ? await sharedOutputsOf(host, row, hosts[0] ?? '', isRecorded) : [],
     exitCode: (!queued && facts.exitCode > 0 && (await exactExitCode(host, task))) || facts.exitCode,
     cancelledBy:
       facts.state === 'CANCELLED' ? facts.cancelledBy || (await cancellerOf(host, rawId, recorded)) : '',

@@ -23,13 +23,13 @@ export function lastLines(text: string, linesMax = 20): string {
 
 export async function jobOutput(
   host: Host,
-  { uid, path, lines }: RequestOf<'slurm.jobOutput'>,
+  { uid, path, lines, skippedBytes }: RequestOf<'slurm.jobOutput'>,
 ): Promise<AnswerTo<'slurm.jobOutput'>> {
   const [[, , , gid] = []] = await entriesOf(host, 'passwd', [String(uid)]);
   if (gid === undefined) return { text: '', problem: "the job's owner no longer has an account" };
   const owner = [`--reuid=${uid}`, `--regid=${gid}`, '--init-groups'];
   const bytesMax = usualBytes * Math.min(4, Math.ceil(lines / 20));
-  const command = [...owner, 'bash', '-s', '--', path, String(bytesMax)];
+  const command = [...owner, 'bash', '-s', '--', path, String(bytesMax), String(skippedBytes)];
   const { exitCode, stdout, stderr } = await runAsUser(host, command, { input: script, timeoutMs: 10_000 });
   if (exitCode === 0) return { text: lastLines(stdout, lines), problem: '' };
   return { text: '', problem: lastLines(stderr) || 'its disk does not answer' };

@@ -1,5 +1,5 @@
 -- luacheck: read globals config slurm common, max line length 160
--- Warns about mail or files that nobody would get, and says what exists here if a job asks for something else. SLURM alone decides whether
+-- Warns about mail that nobody would get, and says what exists here if a job asks for something else. SLURM alone decides whether
 -- to refuse the job, because the table of nodes may be some seconds old.
 local content, has_any, say = common.content, common.has_any, common.say
 
@@ -20,40 +20,6 @@ local function warn_about_mail(job)
   local can_send = content(config.has_webhook) or content("/usr/bin/mail")
   if can_send or common.setting("mailprog") ~= config.mail_program then return end
   say('warning: no mail will be sent. For notifications, ask an administrator to run "clusterctl cluster notify set"')
-end
-
-local function is_within(path, folder)
-  return (path .. "/"):sub(1, #folder + 1) == folder .. "/"
-end
-
-local function is_in_job_tmp(path)
-  return content(config.namespace_conf) and (is_within(path, "/tmp") or is_within(path, "/dev/shm"))
-end
-
-local function is_local(path)
-  local shared = content(config.shared_folders)
-  if not shared or path == "/" then return false end
-  for folder in shared:gmatch("\n(/[^\n]*)") do
-    if is_within(path, folder) then return false end
-  end
-  return true
-end
-
-local function may_run_elsewhere(job)
-  return #common.nodes() > 1 and job.req_nodes ~= job.alloc_node
-end
-
-local function warn_about_folder(job)
-  local folder = job.work_dir or "/"
-  local output = job.std_out or "slurm.out"
-  if output:sub(1, 1) ~= "/" then output = folder .. "/" .. output end
-  if common.is_batch(job) and is_in_job_tmp(output) then
-    say("warning: the output will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder")
-  elseif is_in_job_tmp(folder) then
-    say("warning: what the job writes in %s will be lost, because each job has its own /tmp and /dev/shm: submit it from your home folder", folder)
-  elseif job.user_id ~= 0 and is_local(folder) and may_run_elsewhere(job) then
-    say("warning: %s is not shared. On another machine, the job fails if the folder is missing, and otherwise leaves its files there", folder)
-  end
 end
 
 -- Each of the next functions returns a text if the job asks for something that does not exist.
@@ -172,4 +138,4 @@ local function say_what_exists(job, partitions)
   end
 end
 
-return { warn_about_mail, warn_about_folder, say_what_exists }
+return { warn_about_mail, say_what_exists }

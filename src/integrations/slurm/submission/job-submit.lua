@@ -1,4 +1,4 @@
--- luacheck: read globals config slurm common defaults advice one_site, globals slurm_job_submit slurm_job_modify, max line length 160
+-- luacheck: read globals config slurm common files defaults advice one_site, globals slurm_job_submit slurm_job_modify, max line length 160
 -- slurmctld runs this Lua 5.1 script for each submission. job-submit.ts puts the table `config` and the other files of this folder before it.
 -- It runs inside slurmctld's lock. So no pattern and no loop may see a user's text before `oversized` has passed it.
 local content, has_own_accounting, setting = common.content, common.has_own_accounting, common.setting
@@ -168,9 +168,9 @@ local function newcomer(job)
 end
 
 -- Each check returns nothing, or a message and perhaps an error number. Returns the answer for slurmctld if one of them refuses the job.
-local function refusal_by(checks, job)
+local function refusal_by(checks, job, partitions)
   for _, check in ipairs(checks) do
-    local checked, message, code = pcall(check, job)
+    local checked, message, code = pcall(check, job, partitions)
     if not checked then
       pcall(slurm.log_error, "ClusterOS cannot check a job: %s", tostring(message))
     elseif message then
@@ -181,7 +181,7 @@ local function refusal_by(checks, job)
 end
 
 function slurm_job_submit(job, partitions)
-  local refusal = refusal_by({ oversized, barred, newcomer, beyond_share }, job)
+  local refusal = refusal_by({ oversized, barred, newcomer }, job) or refusal_by(files, job, partitions) or refusal_by({ beyond_share }, job)
   if refusal then return refusal end
   for _, steps in ipairs({ advice, defaults, one_site }) do
     for _, step in ipairs(steps) do

@@ -1,7 +1,8 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua), from the scripts in this folder. An error in one of
 // them never causes a job to be rejected or delayed.
 import { readScript } from '../../../host/scripts.ts';
-import { folderVariable } from '../../../model/containers.ts';
+import { folderVariable, openModeVariable } from '../../../model/containers.ts';
+import { homesFolder, sharedFolder } from '../../../model/folders.ts';
 import { background } from '../../../model/slurm.ts';
 import { anySite } from '../config/node-resources.ts';
 import { accountingLines } from '../config/slurm-conf.ts';
@@ -22,6 +23,7 @@ export const restoreMark = 'restore\n';
 /** Each returns a table. A later one can use the earlier ones by these names. */
 const modules = {
   common: readScript(new URL('./common.lua', import.meta.url)),
+  files: readScript(new URL('./files.lua', import.meta.url)),
   advice: readScript(new URL('./advice.lua', import.meta.url)),
   defaults: readScript(new URL('./defaults.lua', import.meta.url)),
   one_site: readScript(new URL('./one-site.lua', import.meta.url)),
@@ -55,11 +57,14 @@ const config = {
   refused_users: files.refusedUsers,
   node_table: files.nodeTable,
   shared_folders: files.sharedFolders,
+  shared_folder: sharedFolder,
+  homes_folder: homesFolder,
   user_caps: files.userCaps,
   qos_names: files.qosNames,
   background,
   gpu_license: gpuLicense,
   folder_variable: folderVariable,
+  open_mode_variable: openModeVariable,
   // Scripts load their modules early.
   script_start_bytes: 16_384,
   any_site: anySite,

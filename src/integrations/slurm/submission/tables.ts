@@ -2,7 +2,8 @@
 import { confMark, keepFiles } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { type Mount, readMounts, userOf } from '../../../host/mounts.ts';
-import { isPath, sharedFolder, storageInUse } from '../../../model/home.ts';
+import { dataFolder, sharedFolder } from '../../../model/folders.ts';
+import { isPath, storageInUse } from '../../../model/home.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { countIn, type SlurmNode } from '../commands.ts';
 import { files } from '../names.ts';
@@ -36,7 +37,8 @@ const networkType = /^(nfs4?|cifs|smb3|lustre|ceph|beegfs|gpfs|wekafs|virtiofs|9
 /** Besides the cluster's folders, a lab that has mounted a file server on this machine has usually done so on all. Pure. */
 export function sharedFoldersText(storage: string, mounts: readonly Mount[]): string {
   const ofLab = mounts.filter(each => networkType.test(each.type) && userOf(each) === undefined);
-  const all = [sharedFolder, ...(isPath(storage) ? [storage] : []), ...ofLab.map(({ folder }) => folder)];
+  const own = storage === 'none' ? [] : [sharedFolder, ...(isPath(storage) ? [storage] : [])];
+  const all = [dataFolder, ...own, ...ofLab.map(({ folder }) => folder)];
   const lines = [...new Set(all)].filter(folder => !folder.includes('\n')).sort();
   return `${confMark}\n${lines.join('\n')}\n`;
 }

@@ -5,6 +5,7 @@ import { textOf } from '../../../host/file-text.ts';
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import { runAsUser } from '../../../host/systemd.ts';
+import { openModeVariable } from '../../../model/containers.ts';
 import { oneLine } from '../../../model/one-line.ts';
 import { jobRecords, squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
@@ -145,8 +146,8 @@ async function offer(
   await host.writeFile(offerFiles.script, script.at(-1) === 0 ? script.subarray(0, -1) : script, owned);
   const submitWith = async (keepsDependency: boolean) => {
     const { options, leftOut } = sbatchOptions(request, formerId, newIds, keepsDependency);
-    const mode = environment.get('SLURM_OPEN_MODE');
-    const openMode = mode === undefined ? [] : [`--open-mode=${mode === 'a' ? 'append' : 'truncate'}`];
+    const mode = environment.get(openModeVariable) ?? environment.get('SLURM_OPEN_MODE') ?? 'default';
+    const openMode = mode === 'default' ? [] : [`--open-mode=${mode === 'a' ? 'append' : 'truncate'}`];
     const result = await submit(host, request, [...options, ...openMode]);
     return result.kind === 'offered' ? { ...result, note: leftOut } : result;
   };

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { explain } from '../../../../src/integrations/slurm/reports/explain.ts';
-import { factsFrom, outputPath, type Row } from '../../../../src/integrations/slurm/reports/job-facts.ts';
+import { factsFrom } from '../../../../src/integrations/slurm/reports/job-facts.ts';
 import { filtered, type Part, rowsFrom } from '../../../../src/integrations/slurm/reports/job-list.ts';
+import type { Row } from '../../../../src/integrations/slurm/reports/job-rows.ts';
 import { lastLines } from '../../../../src/integrations/slurm/reports/output.ts';
+import { outputPath, sharedOutputsFrom } from '../../../../src/integrations/slurm/reports/output-files.ts';
 import { must } from '../../../harness/command.ts';
 import { temporaryFolder } from '../../../harness/temporary-folder.ts';
 
@@ -230,4 +232,28 @@ test('a job that SLURM has refused says so, and what it asked for', () => {
   const recorded = { ...factsFrom(undefined, [{ ...row, reason: 'None' }], [], []), tasks: [] };
   assert.match(explain(recorded, usual).why, /refused the job.*no machine has what it asks for, or a limit/);
   assert.equal(factsFrom({ ...row, ended: '900' }, [], [], []).state, 'FAILED');
+});
+
+test("an output counts as another job's if that one had it at the same time or later", () => {
+  const run = (id: number, started: number, ended: number, more: Row = {}): Row => ({
+    ...{ id: `${id}`, rawId: `${id}`, started: `${started}`, ended: `${ended}` },
+    ...{ state: 'COMPLETED', nodes: 'a', folder: '/h', stdout: 'out', ...more },
+  });
+  const job = run(5, 100, 100);
+  const otherJob = (...others: Row[]) => sharedOutputsFrom(job, 'a', [job, ...others])[0]?.otherJob;
+  assert.equal(otherJob(run(3, 90, 100), run(4, 100, 100), run(6, 101, 102, { folder: '/other' })), '');
+  assert.equal(otherJob(run(6, 100, 100)), '6');
+  assert.equal(otherJob(run(4, 90, 101)), '4');
+  assert.equal(otherJob(run(7, 200, 0, { state: 'RUNNING', stdout: 'log', stderr: '/h/./out' })), '7');
+  const { nodes: _, ...neverStarted } = run(8, 200, 200, { state: 'CANCELLED' });
+  assert.equal(otherJob(neverStarted), '');
+  assert.equal(sharedOutputsFrom(job, 'a', undefined)[0]?.otherJob, undefined);
+  assert.deepEqual(
+    sharedOutputsFrom(
+      { ...job, stdout: 'out-%j', stderr: 'err', extra: 'clusteros-earlier-bytes:0,12' },
+      'a',
+      [],
+    ),
+    [{ path: '/h/err', earlierBytes: 12, otherJob: '' }],
+  );
 });
