@@ -3,14 +3,20 @@
 
 import type { Counterpart } from './counterparts.ts';
 
+/** Called when another node has stored a copy. `isCopied` says whether that copy has a path of the folder. */
+export type OnCopied = (isCopied: (path: string) => boolean) => Promise<void>;
+
 export interface Copies {
-  /** Completes or rolls back a `materialise` call that was interrupted by a crash. Call this before anything uses or creates `folder`. */
+  /**
+   * Completes or rolls back a `materialise` call that was interrupted by a crash, and refills the files that a power cut has emptied. Call
+   * this before anything uses or creates `folder`.
+   */
   recover(folder: string): Promise<void>;
   /**
    * Lets other nodes copy `folder`. Call this while the node holds the role; `token` is the assignment's fencing token. Repeated calls have
    * no effect.
    */
-  hold(token: number, folder: string): Promise<void>;
+  hold(token: number, folder: string, onCopied?: OnCopied): Promise<void>;
   /** Why the held folder has not been offered to other nodes for a while; undefined if it has. */
   problem(): string | undefined;
   /**

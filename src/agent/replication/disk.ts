@@ -1,6 +1,6 @@
 // File system access for copying a service's state. Tests substitute an implementation that fails after a given number of write operations.
 import { type FSWatcher, statSync, watch } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runChild } from '../../host/child-process.ts';
 import { roomIn } from '../../host/room.ts';
@@ -98,6 +98,11 @@ export const realDisk = {
     await using file = await open(path, 'wx', 0o600);
     await file.writeFile(content);
     await file.chmod(mode);
+  },
+  /** Writes into an existing file, which keeps its owner, and syncs it. */
+  async refill(path: string, content: Uint8Array): Promise<void> {
+    await using file = await openFile(path);
+    await writeFile(`/proc/self/fd/${file.fd}`, content, { flush: true });
   },
   /** Recursively changes a folder's ownership to `user` and that user's group. */
   own: (folder: string, user: string) =>

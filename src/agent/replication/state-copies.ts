@@ -3,7 +3,8 @@
 import type { ManifestPart } from '../../api/gen/clusteros/v1/ManifestPart.ts';
 import { backoffMs } from '../../host/backoff.ts';
 import { SerialQueue } from '../../host/serial.ts';
-import type { Copies, CopyName, FolderRules } from '../../reconcile/copies.ts';
+import { messageOf } from '../../model/service-error.ts';
+import type { Copies, CopyName, FolderRules, OnCopied } from '../../reconcile/copies.ts';
 import { releaseAckMs, stateLongPollMs, stateRetryMaxMs, stateRetryMs, stateSilenceMs } from '../limits.ts';
 import type { PeerAddress } from '../peers/calls.ts';
 import { realDisk } from './disk.ts';
@@ -11,6 +12,7 @@ import type { Manifest } from './manifest.ts';
 import { isNewer } from './manifest.ts';
 import { partsOf } from './manifest-parts.ts';
 import { recoverPlacement } from './placement.ts';
+import { refillEmptied } from './refill.ts';
 import { StateSource } from './source.ts';
 import type { StateLink } from './state-link.ts';
 import { CopyStore } from './store.ts';
@@ -50,6 +52,7 @@ export class StateCopies implements Copies {
   readonly #store: CopyStore;
   readonly #queue = new SerialQueue();
   #source: { readonly token: number; readonly folder: string; readonly of: StateSource } | undefined;
+  #onCopied: OnCopied | undefined;
   readonly #standbys = new Map<string, Standby>();
   /** Resolves when this node's state changes, or when a standby reports the version of its copy. */
   #change = Promise.withResolvers<void>();
@@ -113,6 +116,11 @@ export class StateCopies implements Copies {
     const standby: Standby = { held, heardAtMs: this.#options.nowMs(), sent };
     this.#standbys.set(id, standby);
     this.#notify();
+    const stored = [sent, this.newest()].find(each => each && !isNewer(each, held) && !isNewer(held, each));
+    if (stored)
+      await this.#onCopied?.(path => stored.files.has(path)).catch(error =>
+        this.#options.onProblem(messageOf(error)),
+      );
     await this.#until(() => isNewer(this.describe(), held), stateLongPollMs);
     const newest = this.newest();
     if (!newest || !isNewer(newest, held)) return;
@@ -138,7 +146,8 @@ export class StateCopies implements Copies {
   }
 
   /** Starts serving `folder`. Repairs the folder first if a crash interrupted a `materialise` call. Resolves after the first scan. */
-  hold(token: number, folder: string): Promise<void> {
+  hold(token: number, folder: string, onCopied?: OnCopied): Promise<void> {
+    this.#onCopied = onCopied;
     return this.#queue.run(async () => {
       if (this.#source?.token === token && this.#source.folder === folder) return;
       await this.#source?.of.close();
@@ -152,7 +161,7 @@ export class StateCopies implements Copies {
         onManifest: () => this.#notify(),
       });
       this.#source = { token, folder, of: source };
-      await recoverPlacement(realDisk, folder);
+      await this.recover(folder);
       await source.start();
     });
   }
@@ -236,8 +245,9 @@ export class StateCopies implements Copies {
     return this.#store.materialise(target, owner);
   }
 
-  recover(target: string): Promise<void> {
-    return recoverPlacement(realDisk, target);
+  async recover(target: string): Promise<void> {
+    await recoverPlacement(realDisk, target);
+    await refillEmptied(realDisk, this.#store, target);
   }
 
   /** Stops replication without a final scan of the folder. The copy remains on disk. */

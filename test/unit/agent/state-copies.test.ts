@@ -369,3 +369,26 @@ test('the standbys keep their copies when the holder loses its folder', async t 
   assert.ok(same(newest(holder), newest(standby)));
   assert.equal((await placed(standby)).job_state, 'one');
 });
+
+test('the holder hears which files a standby has stored', async t => {
+  const { holder, standby } = await copied(t);
+  const path = 'hash.2/job.12/script';
+  const storedAtNotice: boolean[] = [];
+  await holder.copies.hold(7, holder.folder, async isCopied => {
+    if (isCopied(path)) storedAtNotice.push(newest(standby)?.files.has(path) === true);
+  });
+  await job(holder.folder, 12);
+  await waitFor(() => storedAtNotice.length > 0, { what: 'the notice' });
+  assert.equal(storedAtNotice[0], true);
+});
+
+test("the holder's own copy refills the script that a power cut has emptied", async t => {
+  const { holder, standby } = await copied(t);
+  await job(holder.folder, 12);
+  await settled(holder, standby);
+  await holder.copies.release();
+  const before = contentsOf(holder.folder);
+  writeFileSync(join(holder.folder, 'hash.2/job.12/script'), '');
+  await holder.copies.recover(holder.folder);
+  assert.deepEqual(contentsOf(holder.folder), before);
+});
