@@ -5,7 +5,7 @@ import { clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts
 import { missingForServices, ServiceCluster } from '../../harness/agents/service-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { controllerSeenBy, untilStandbys } from '../../harness/slurm/slurm-controller.ts';
-import { jobText, runAsUser, submit, untilJob } from '../../harness/slurm/slurm-queue.ts';
+import { jobText, runAsUser, submit, untilEndedOnce, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
@@ -51,6 +51,28 @@ test('draining the controller first moves its role to another member', async () 
   assert.notEqual(await controllerSeenBy(other), former, 'the drained machine is still the controller');
   await clusterctlText(other, ['member', 'resume', former]);
   await untilSlurmSays(other, former, /State=IDLE\+DYNAMIC_NORM /);
+});
+
+test("a drain's deadline requeues the last task of an array, but not those that have ended", async () => {
+  const worker = await aWorker('node-d');
+  const other = cluster.lab.host('node-d');
+  const array = await submit(
+    other,
+    '[ $SLURM_ARRAY_TASK_ID = 1 ] || sleep 1000',
+    '-a',
+    '1-2',
+    '--mem=20',
+    '-w',
+    worker.name,
+  );
+  await untilEndedOnce(other, `${array}_1`);
+  await untilJob(other, `${array}_2`, /JobState=RUNNING /);
+  await clusterctlText(other, ['member', 'drain', worker.name, '--deadline', '1s', '--requeue', '--no-wait']);
+  await untilJob(other, `${array}_2`, /JobState=PENDING .*Restarts=1 /);
+  assert.match(await jobText(other, `${array}_1`), /JobState=COMPLETED .*Restarts=0 /);
+  await runAsUser(other, ['scancel', array]);
+  await clusterctlText(other, ['member', 'resume', worker.name]);
+  await untilSlurmSays(other, worker.name, /State=IDLE\+DYNAMIC_NORM /);
 });
 
 test('a dead member gets no jobs until it returns', async () => {

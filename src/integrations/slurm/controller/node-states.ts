@@ -108,8 +108,9 @@ export interface JobOnNode {
 /** Lists up to `nodeJobsMax` jobs that are running or completing on a node. @throws ServiceError when slurmctld does not respond */
 export async function jobsOn(host: Host, node: string): Promise<readonly JobOnNode[]> {
   const states = 'running,suspended,completing,stopped';
-  const jobs = await squeue(host, '--nodelist', node, '--states', states, '--format', '%A %u %T');
-  return [...jobs.matchAll(/^ *(\d+) (\S+)( COMPLETING)?/gm)]
+  // For one task of an array, %A is the ID of the whole array. Requeueing that would run its finished tasks again.
+  const jobs = await squeue(host, '--nodelist', node, '--states', states, '--format', '%i %u %T');
+  return [...jobs.matchAll(/^ *(\d[\d_+]*) (\S+)( COMPLETING)?/gm)]
     .slice(0, nodeJobsMax)
     .map(([, id = '', user = '', completing]) => ({ id, user, isEnding: completing !== undefined }));
 }
