@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { firstUserId } from '../../src/host/limits.ts';
 import { readScript, withVariables } from '../../src/host/scripts.ts';
+import { prologsKept, startCopyTimeoutMs, startsKept } from '../../src/integrations/slurm/limits.ts';
 import { files, folders } from '../../src/integrations/slurm/names.ts';
 import { manifestTypes } from '../../src/jobs/images/registry.ts';
 import {
@@ -50,14 +51,19 @@ export const fuseStandIns: readonly Entry[] = ['squashfuse_ll', 'fuse-overlayfs'
 }));
 
 /** @throws BuildError */
-function compile(architecture: ArchitectureName, source: string, library: string, macros: object): void {
+function compile(
+  architecture: ArchitectureName,
+  source: string | string[],
+  library: string,
+  macros: object,
+): void {
   run(compilerFor(architecture), [
     // C23, by the name that the cross compilers of Debian 12 know too.
     '-std=gnu2x',
     // Without the C library, the result asks for no version of it, and loads on every release.
     ...'-shared -fPIC -nostdlib -s -O2 -Wall -Wno-unused-result -Werror'.split(' '),
     ...Object.entries(macros).map(([name, value]) => `-D${name}=${value}`),
-    source,
+    ...[source].flat(),
     `-o${library}`,
   ]);
 }
@@ -67,14 +73,28 @@ export function spankPlugins(root: string, architecture: ArchitectureName, work:
   return pluginReleases.map(release => {
     const [year = 0, month = 0] = release.split('.').map(Number);
     const copy = join(work, `spank-${release}.so`);
-    compile(architecture, join(root, 'src/jobs/spank.c'), copy, {
-      // SLURM_VERSION_NUM in slurm_version.h.
-      SLURM_RELEASE: (year << 16) + (month << 8),
-      RESOLVE_SCRIPT: JSON.stringify(resolveScript),
-      FOLDER_VARIABLE: JSON.stringify(folderVariable),
-      OPEN_MODE_VARIABLE: JSON.stringify(openModeVariable),
-      CONTAINER_SCRIPT: JSON.stringify(containerScript),
-    });
+    const sources = ['src/jobs/spank.c', 'src/integrations/slurm/unsaved-jobs/note-start.c'];
+    compile(
+      architecture,
+      sources.map(each => join(root, each)),
+      copy,
+      {
+        // SLURM_VERSION_NUM in slurm_version.h.
+        SLURM_RELEASE: (year << 16) + (month << 8),
+        RESOLVE_SCRIPT: JSON.stringify(resolveScript),
+        FOLDER_VARIABLE: JSON.stringify(folderVariable),
+        OPEN_MODE_VARIABLE: JSON.stringify(openModeVariable),
+        CONTAINER_SCRIPT: JSON.stringify(containerScript),
+        RING: JSON.stringify(files.starts),
+        NOTES_KEPT: startsKept,
+        PROLOGS: JSON.stringify(folders.prologs),
+        PROLOGS_KEPT: prologsKept,
+        HAS_STANDBY: JSON.stringify(files.hasStandby),
+        COPIED: JSON.stringify(folders.starts),
+        UNCOPIED: JSON.stringify(folders.uncopiedStarts),
+        COPY_WAIT_MS: startCopyTimeoutMs,
+      },
+    );
     return { path: pluginFor(release), copy };
   });
 }

@@ -76,8 +76,11 @@ const slurm = {
     z.object({ token: count }),
     z.union([count.max(99_999), z.enum(['refused', 'later'])]),
   ),
-  /** The IDs of the batch jobs that the member launched before this Unix time. */
-  'slurm.launches': request(z.object({ beforeS: count }), list(count)),
+  /** The last batch scripts that have started on the member (integrations/slurm/unsaved-jobs/starts.ts). */
+  'slurm.starts': request(
+    none,
+    list(z.object({ job: text, uid: count, startS: count, node: text, wasRequeued: z.boolean() })),
+  ),
   'slurm.takeover': request(z.object({ token: count }), takeover.nullable()),
   /** The files of a job, in base64. A file is absent if it is missing or too large. */
   'slurm.handInJob': request(

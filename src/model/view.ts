@@ -34,6 +34,8 @@ export interface ViewNode {
   readonly awayMs: number;
   readonly capabilities: readonly Capability[];
   readonly facts: Facts;
+  /** The release of its agent. */
+  readonly version?: string | undefined;
   /** Labels set by an operator. */
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];

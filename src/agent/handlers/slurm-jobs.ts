@@ -7,7 +7,10 @@ import { denied, rejected } from '../request/refusal.ts';
 import { askHolder } from './workload.ts';
 
 export const recoveredJobs: Handler<'ListRecoveredJobs'> = async ({ agent }) => ({
-  jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === service)),
+  jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === service)).map(job => ({
+    ...job,
+    task: String(job.task ?? ''),
+  })),
 });
 
 /** Cancels a SLURM job. A viewer can cancel only their own jobs. */

@@ -66,6 +66,7 @@ export function clusterViewFrom(
       awayMs: awayMs(id, record?.state ?? 'dead'),
       capabilities: record?.capabilities ?? [],
       facts: record?.facts ?? {},
+      version: record?.version,
       tags: tagsIn(state, name),
       reports: record?.services ?? [],
       ...(drain && { drain: evacuates(reasonsOf(drain)) ? drain : { ...drain, isCordonOnly: true } }),

@@ -6,17 +6,24 @@ import { formats, isTable, type Noun, printList } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
+const labelOf = (id: number, task: string) => (task === '' ? String(id) : `${id}_${task}`);
+
 /** @param nowMs the current time on this machine, whereas job timestamps come from the member that recovered the jobs */
 const jobNoun = (nowMs: number): Noun<RecoveredJob__Output> => ({
   columns: [
-    { title: 'OLD ID', widthMin: 6, cell: ({ formerId }) => String(formerId) },
-    { title: 'NEW ID', widthMin: 6, cell: ({ id }) => (id === 0 ? '' : String(id)) },
+    { title: 'OLD ID', widthMin: 6, cell: ({ formerId, task }) => labelOf(formerId, task) },
+    { title: 'NEW ID', widthMin: 6, cell: ({ id, task }) => (id === 0 ? '' : labelOf(id, task)) },
     { title: 'USER', widthMin: 8, cell: ({ user }) => user },
     { title: 'NAME', widthMin: 8, cell: ({ name }) => name },
     { title: 'FOUND', widthMin: 7, cell: ({ atMs }) => `${ageText(nowMs - atMs)} ago` },
     { title: 'NOTE', cell: ({ note }) => note },
   ],
-  json: ({ atMs, ...job }) => ({ ...job, id: job.id || null, foundAt: new Date(atMs).toISOString() }),
+  json: ({ atMs, ...job }) => ({
+    ...job,
+    id: job.id || null,
+    task: job.task === '' ? null : Number(job.task),
+    foundAt: new Date(atMs).toISOString(),
+  }),
 });
 
 export function addRecovered(service: Verb): void {
@@ -36,7 +43,7 @@ async function recovered(session: Session): Promise<void> {
   const jobs = all.jobs.filter(({ user }) => !isLocalUser || user === '' || user === userInfo().username);
   await printList(session, jobNoun(shell.nowMs()), jobs);
   if (!isTable(session)) return;
-  const held = jobs.filter(({ id, formerId }) => id !== 0 && id !== formerId).length;
+  const held = jobs.filter(({ id, formerId, task }) => id !== 0 && id !== formerId && task === '').length;
   const lost = jobs.filter(({ id }) => id === 0).length;
   note(
     shell,

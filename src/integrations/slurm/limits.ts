@@ -14,8 +14,14 @@ export const nodeConnectTimeoutS = 45;
 export const silentCopyTimeoutMs = 60_000;
 /** For how long after a crash or failover the controller looks for jobs that run again. SLURM needs `registrationDelayMs` to requeue the jobs that ended meanwhile, and a machine that lost power needs minutes to return. */
 export const repeatWatchMs = 15 * 60_000;
-/** Maximum number of job launches that a node reports to a new controller, starting with the latest. */
-export const launchesMax = 2000;
+/** Number of started batch jobs that a node remembers for a new controller. */
+export const startsKept = 2048;
+/** Number of starts on the controller's machine that the state folder keeps. Only those since the last save of the queue matter. */
+export const copiedStartsKept = 256;
+/** How long a batch script on the controller's machine waits at most for a standby to hear of its start. After that, only the machine itself can tell. */
+export const startCopyTimeoutMs = 5000;
+/** Number of jobs whose start time the Prolog keeps until their scripts start. */
+export const prologsKept = 1024;
 /** Number of takeovers that the state folder remembers, so that a former controller can still hand in its jobs after later failovers. */
 export const takeoversKept = 16;
 /** Maximum size of the files of one job that a former controller hands in, in bytes. They must fit in one message. A larger job is listed as lost. */
@@ -66,8 +72,10 @@ export const controllersMax = 3;
 export const olderSlurmdMonthsMax = 21;
 /** Nodes with running jobs re-register this long after slurmctld starts. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus 10 s. When slurmctld restarts, job age is measured from the restart. */
 export const registrationDelayMs = (messageTimeoutS + 15) * 1000;
-/** How long job scheduling is paused after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register. A job must not start in the same second that its node registers. */
+/** How long job scheduling is paused at least after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register, and aborts the runs that it does not know. If such a job started again in the same second, it would fail with "Job credential revoked". */
 export const schedulingPauseMs = 8000;
+/** How long scheduling waits for a machine that is alive but does not say what it has started. One broken machine must not stop all jobs. */
+export const schedulingPauseMaxMs = 120_000;
 /** How long the controller waits for the workers to switch to a new munge key before restarting slurmctld. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and restarting munged takes less than a second. */
 export const workerKeyTimeoutMs = 10_000;
 /** Interval at which the controller checks whether the workers have switched to the new munge key. */

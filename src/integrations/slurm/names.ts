@@ -83,6 +83,10 @@ export const files = {
   controllerLease: '/run/clusteros-slurmctld.lease',
   /** Exists if slurmd has run since this machine booted. Contains the gres.conf that it started with. */
   workerBooted: '/run/clusteros-slurmd.started',
+  /** A ring with a line for each of the last batch scripts that have started on this machine. */
+  starts: '/var/spool/slurmd/clusteros-starts',
+  /** Exists while this machine is the controller and has a standby. */
+  hasStandby: '/run/clusteros-has-standby',
   /** Exists while this node is out of its reservations in order to register again. */
   workerReserved: '/run/clusteros-slurmd.reserved',
   mailProgram: '/etc/slurm/clusteros-mail',
@@ -115,6 +119,12 @@ export const folders = {
   missingFolders: '/run/clusteros-missing-folders',
   /** A ring of files in which the epilog notes the last jobs that ended on this machine. */
   endedJobs: '/run/clusteros-ended-jobs',
+  /** A ring of files in which the Prolog notes the start times of the last jobs. */
+  prologs: '/run/clusteros-prologs',
+  /** Has an empty file for each of the last starts on the controller's machine. It is in the state folder, so standby nodes copy it too. */
+  starts: '/var/lib/slurm/slurmctld/starts',
+  /** Has the names of those among them whose scripts wait for that copy. */
+  uncopiedStarts: '/run/clusteros-uncopied-starts',
   /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */
   requests: '/var/lib/slurm/slurmctld/requests',
   /** Jobs that slurmctld acknowledged but did not save. They are in the state folder, so standby nodes copy them too. */
@@ -140,6 +150,9 @@ export const gresTypes = ['gpu', 'shard', 'withheld'];
  * applies to that. One card is `perCard`, and the cluster never runs out.
  */
 export const gpuLicense = { name: 'milligpu', perCard: 1000, count: 100_000_000 } as const;
+
+/** The comment of a job that had started unknown to SLURM ends with this text and the job's number of restarts. */
+export const repeatMark = 'clusteros: the controller failed during run ';
 
 /** A job's comment begins with this text if the task prolog has not let it start. */
 export const failureMark = 'not started: ';

@@ -39,7 +39,7 @@ import { JobSamples } from './reports/job-samples.ts';
 import { reportRequests } from './reports/requests.ts';
 import { acceptJob, takeoverAfter } from './unsaved-jobs/former-state.ts';
 import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
-import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
+import { ownStarts } from './unsaved-jobs/starts.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
 import { outOfMemoryGroup } from './worker/job-cgroups.ts';
@@ -98,7 +98,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.queueUsers': async () => queueUsers.users,
       'slurm.lendLease': async (host, { token }) =>
         lender.lend(token, await takenBy(host, options.takenFile)),
-      'slurm.launches': launchesBefore,
+      'slurm.starts': ownStarts,
       'slurm.takeover': (host, { token }) => takeoverAfter(host, parts.takenFile, token),
       'slurm.handInJob': (host, job) => acceptJob(host, parts.takenFile, job),
       'slurm.accounts': (host, { offset }) => accountsPiece(host, offset),

@@ -21,6 +21,7 @@ import { waitFor } from '../../harness/wait-for.ts';
 interface Recovered {
   readonly formerId: number;
   readonly id: number | null;
+  readonly task: number | null;
   readonly user: string;
   readonly name: string;
   readonly note: string;
@@ -30,7 +31,9 @@ const test = testUnless(missingForServices(), 300_000);
 const cluster = new ServiceCluster();
 after(() => cluster.stop());
 
-const recoveredOn = async (on: Host) => (await clusterctl(on, ['service', 'recovered-jobs'])) as Recovered[];
+/** The tasks that had started have further rows, which power-cuts.test.ts tests. */
+const recoveredOn = async (on: Host) =>
+  ((await clusterctl(on, ['service', 'recovered-jobs'])) as Recovered[]).filter(({ task }) => task === null);
 
 interface Row {
   readonly id: string;

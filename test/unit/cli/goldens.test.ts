@@ -155,6 +155,7 @@ const recoveredJobs = {
   jobs: [
     { formerId: 1234, id: 11_236, user: 'ann', name: 'train', atMs: nowMs - 60_000 },
     { formerId: 1235, note: 'the owner and options of the job are unknown', atMs: nowMs - 60_000 },
+    { formerId: 12, id: 12, task: '7', user: 'ann', name: 'sweep', note: 'may have run twice', atMs: nowMs },
   ],
 };
 const findings = [

@@ -15,8 +15,8 @@ import {
   tmpdirsName,
 } from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
-import { epilogsKept } from '../limits.ts';
-import { earlierBytesMark, failureMark, files, folders } from '../names.ts';
+import { epilogsKept, prologsKept } from '../limits.ts';
+import { earlierBytesMark, failureMark, files, folders, repeatMark } from '../names.ts';
 import { type GeneratedFile, generate } from './generated-files.ts';
 
 export interface JobSetup {
@@ -63,6 +63,9 @@ const prolog = withVariables(
     generated: confMark,
     verified: verifiedFolder,
     refusal_mark: files.refusalMark,
+    repeat_mark: repeatMark,
+    prologs: folders.prologs,
+    prologs_kept: prologsKept,
     missing_folders: folders.missingFolders,
     namespace_conf: files.namespaceConf,
     untraceable: untraceable.join(' '),

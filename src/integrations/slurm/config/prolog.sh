@@ -15,6 +15,17 @@ refuse() {
   scontrol requeuehold "$SLURM_JOB_ID"
   exit 1
 }
+# This run has started before, but the controller has failed without saving that (unsaved-jobs/repeated-jobs.ts).
+case $SLURM_JOB_COMMENT in *"${repeat_mark:?}${SLURM_JOB_RESTART_COUNT:-0}")
+  # One task has the ID of its whole array.
+  job=$(squeue --noheader --jobs "$SLURM_JOB_ID" --Format JobID,JobArrayID:40 | awk -v id="$SLURM_JOB_ID" '$1 == id { print $2 }')
+  # slurmd must have the order to end the job before the Prolog ends.
+  scontrol requeue "$job" && sleep 5 && exit 0
+  ;;
+esac
+# For unsaved-jobs/note-start.c.
+[ -d "${prologs:?}" ] || mkdir -m 700 "$prologs"
+echo "$SLURM_JOB_ID $SLURM_JOB_START_TIME" >"$prologs/$((SLURM_JOB_ID % ${prologs_kept:?}))"
 # A local account may be another person than the one who has this UID on the member that has submitted the job.
 if [ "${SLURM_JOB_UID:-0}" -ge 100 ] && [ ! -e "$verified/$SLURM_JOB_UID" ] && grep -q "^[^:]*:[^:]*:$SLURM_JOB_UID:" /etc/passwd; then
   clash=$(clusterctl user find "$SLURM_JOB_UID" 2>&1 >/dev/null)

@@ -42,7 +42,6 @@ import { withoutStartLines } from '../unsaved-jobs/guarded-start.ts';
 import type { LeaseLender } from './handover.ts';
 import type { HangWatch } from './hangs.ts';
 import type { ControllerLease } from './lease.ts';
-import { pauseScheduling } from './scheduling-pause.ts';
 import {
   askQueue,
   awaitController,
@@ -114,7 +113,6 @@ export async function missingControllerStep(
     const step = action('slurmctld', 'start slurmctld', async () => {
       await start(usable, plain);
       await claimState();
-      await pauseScheduling(host, view.wallMs);
     });
     return { ...step, limit: startLimitOf(slurmctld, `${assignment.token} ${usable}`) };
   }

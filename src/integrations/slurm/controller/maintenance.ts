@@ -11,7 +11,7 @@ import { reopenRotatedLog } from '../daemons/folders.ts';
 import type { QueueUsers } from '../machine/user-check.ts';
 import { keepSharedFolders } from '../submission/tables.ts';
 import { recordOf } from '../unsaved-jobs/job-records.ts';
-import { repeatedJobs } from '../unsaved-jobs/repeated-jobs.ts';
+import { RepeatedJobs } from '../unsaved-jobs/repeated-jobs.ts';
 import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
 import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
 import { endedAllocations, endedJobs } from './ended-jobs.ts';
@@ -49,7 +49,7 @@ export function controllerMaintenance(parts: {
     },
     { what: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
     { what: 'cannot release the resources of ended jobs', run: endedAllocations(counterparts) },
-    { what: 'cannot check whether jobs ran twice', run: repeatedJobs(counterparts, record) },
+    { what: 'cannot check whether jobs ran twice', run: new RepeatedJobs(counterparts, record).run },
     {
       what: 'a failover would lose new jobs, because the queue cannot be copied',
       warns: 'slurm-upkeep',

@@ -20,7 +20,14 @@ import { standBy } from '../controller/standby.ts';
 import { munged, pidsOf, slurmctld } from '../daemons/daemons.ts';
 import { protectFolders } from '../daemons/folders.ts';
 import { folders, service } from '../names.ts';
-import { controllerAssignment, isControllerReady, ownNode } from '../plan/candidates.ts';
+import {
+  controllerAssignment,
+  controllerCandidates,
+  isControllerReady,
+  ownNode,
+} from '../plan/candidates.ts';
+import { pausedPartitions } from '../unsaved-jobs/scheduling-pause.ts';
+import { keepStartsCopied, releaseStarts } from '../unsaved-jobs/starts.ts';
 import { type OnReport, type Parts, RoleReconciler, withKey } from './parts.ts';
 
 export class ControllerGroup implements RoleGroup {
@@ -31,6 +38,7 @@ export class ControllerGroup implements RoleGroup {
   readonly #maintenance: readonly MaintenanceStep[];
   #isController = false;
   #awaitsAccounting = false;
+  #isPaused = false;
   /** False until this process has corrected the folders, which the packages give to the account slurm. */
   #hasProtectedFolders = false;
 
@@ -44,11 +52,12 @@ export class ControllerGroup implements RoleGroup {
   }
 
   follows = ({ role }: ServiceReport) => this.#isController || role !== 'worker';
-  needsPassSoon = () => this.#awaitsAccounting;
+  needsPassSoon = () => this.#awaitsAccounting || this.#isPaused;
   watch = (host: Host) => pidsOf(host, [munged, slurmctld]);
 
   async pass(host: Host, view: ClusterView, onReport: OnReport): Promise<readonly ServiceReport[]> {
     this.#awaitsAccounting = false;
+    this.#isPaused = false;
     const assignment = controllerAssignment(view);
     if (!assignment) return [];
     const { token } = assignment;
@@ -63,7 +72,8 @@ export class ControllerGroup implements RoleGroup {
     if (!this.#isController) return standBy(host, this.#parts, view, assignment);
     const report = await this.#role.pass(host, view, assignment, onReport);
     if (report.state !== 'ready') return [report];
-    await this.#parts.copies.hold(token, folders.state);
+    await this.#parts.copies.hold(token, folders.state, isCopied => releaseStarts(host, isCopied));
+    this.#isPaused = (await pausedPartitions(host)).length > 0;
     this.#awaitsAccounting = settingsIn(view).accounting.enabled && !(await sendsRecords(host));
     const ready = withKey(view, withSettings(view, this.#refusal, report));
     const isHeld = () => view.roleLease.stands(token);
@@ -75,11 +85,22 @@ export class ControllerGroup implements RoleGroup {
     const hasSlurm = capabilities.includes('slurm-controller') || capabilities.includes('slurm-worker');
     if (!hasSlurm) return;
     await keepNodeConf(host, view, isControllerReady(view));
+    await keepStartsCopied(host, this.#isController && hasStandby(view));
     if (this.#hasProtectedFolders) return;
     await protectFolders(host);
     await this.#parts.lease.prepare(host);
     this.#hasProtectedFolders = true;
   }
+}
+
+function hasStandby(view: ClusterView): boolean {
+  const isStandby = ({ role, state }: ServiceReport) => role === 'standby' && state !== 'failing';
+  return controllerCandidates(view).some(
+    ({ id, state, reports }) =>
+      id !== view.self.id &&
+      state === 'alive' &&
+      reports.some(each => each.service === service && isStandby(each)),
+  );
 }
 
 function withLimitsWarning(view: ClusterView, report: ServiceReport): ServiceReport {

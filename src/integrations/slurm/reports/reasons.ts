@@ -33,6 +33,7 @@ const reasons: readonly (readonly [code: RegExp, why: string, fix: string])[] = 
     'the machines that it needs are down, drained or reserved',
     '"clusterctl status" says why.',
   ],
+  [/^PartitionDown/, 'its partition is down, as it is for a moment after the controller has changed', ''],
   [/^PartitionTimeLimit/, 'it asks for more time than its partition allows', resubmit],
   [/^PartitionNodeLimit/, 'it asks for more machines than its partition has', resubmit],
   [/^PartitionConfig|^BadConstraints/, 'no machine has what it asks for', resubmit],

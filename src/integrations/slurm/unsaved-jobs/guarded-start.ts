@@ -9,6 +9,7 @@ import { ServiceError } from '../../../model/service-error.ts';
 import { generate, isOurs } from '../config/generated-files.ts';
 import { files } from '../names.ts';
 import { jobSubmitText } from '../submission/job-submit.ts';
+import { pausedPartitions, withoutPause, withPause } from './scheduling-pause.ts';
 import { setAside } from './set-aside.ts';
 
 /**
@@ -33,7 +34,11 @@ export async function startKeeping(
   { conf, saved, wallMs }: { readonly conf: string; readonly saved: boolean; readonly wallMs: number },
   start: () => Promise<void>,
 ): Promise<void> {
-  const { firstJobId, isKnown } = await setAside(host);
+  const { firstJobId, isKnown, hasJobs } = await setAside(host);
+  // A restart for new settings does not bring an outdated queue up to date.
+  const isPaused = saved ? (await pausedPartitions(host)).length > 0 : hasJobs;
+  const nowS = firstJobId === undefined && !hasJobs ? undefined : Math.floor(wallMs / 1000);
+  const restoredS = saved ? await restoredAtS(host) : nowS;
   const restoredId = Number(await textOrEmpty(host, files.restoredJobId)) || 0;
   const lowestId = Math.max(
     saved ? 0 : (firstJobId ?? 0),
@@ -42,11 +47,11 @@ export async function startKeeping(
   const begin = async (records: boolean) => {
     const lines = [
       ...(lowestId === 0 ? [] : [`FirstJobId=${lowestId}`]),
-      ...(saved || firstJobId === undefined ? [] : [`${restoredMark}${Math.floor(wallMs / 1000)}`]),
+      ...(restoredS === undefined ? [] : [`${restoredMark}${restoredS}`]),
       ...(isKnown ? [] : [`${problemMark}${notFound}`]),
       records ? 'JobSubmitPlugins=lua' : `${problemMark}${notRecorded}`,
     ];
-    const text = `${conf}${startMark}${lines.map(line => `${line}\n`).join('')}`;
+    const text = `${isPaused ? withPause(conf) : conf}${startMark}${lines.map(line => `${line}\n`).join('')}`;
     await host.writeFile(files.controllerConf, text, { mode: 0o644 });
     await start();
   };
@@ -62,10 +67,10 @@ export async function startKeeping(
   }
 }
 
-/** Returns the configuration `text` without `startMark` and the lines after it. */
+/** Returns the configuration `text` without what applies only to a single run of slurmctld. */
 export function withoutStartLines(text: string): string {
   const at = text.lastIndexOf(startMark);
-  return at < 0 ? text : text.slice(0, at);
+  return withoutPause(at < 0 ? text : text.slice(0, at));
 }
 
 /** Why the running slurmctld cannot find or record lost jobs; undefined if it can. */
@@ -74,7 +79,7 @@ export async function startProblem(host: Host): Promise<string | undefined> {
   return lines.find(line => line.startsWith(problemMark))?.slice(problemMark.length);
 }
 
-/** When the running slurmctld started from a queue that may be outdated, in seconds since the Unix epoch; undefined if it did not. */
+/** When slurmctld last started from a queue that may be outdated, in seconds since the Unix epoch; undefined if it never did. */
 export async function restoredAtS(host: Host): Promise<number | undefined> {
   const lines = (await textOrEmpty(host, files.controllerConf)).split('\n');
   return Number(lines.find(line => line.startsWith(restoredMark))?.slice(restoredMark.length)) || undefined;

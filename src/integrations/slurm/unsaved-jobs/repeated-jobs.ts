@@ -1,88 +1,166 @@
-// Finds the jobs that run twice because of a crash or failover. The saved queue can be seconds old, so it may list a job as pending that has
-// started, or as running that has ended. SLURM starts such a job again without a word. The nodes know better: slurmd logs each launch.
+// Keeps jobs from running twice in silence after a crash or failover. The saved queue can be seconds old, so it may list a job as pending
+// that has started. The controller asks the machines what they have started, marks and lists these jobs, and only then resumes scheduling.
 
 import type { Host } from '../../../host/host.ts';
 import { isShuttingDown } from '../../../model/drains.ts';
-import type { RequestOf } from '../../../model/requests.ts';
+import type { ServiceReport } from '../../../model/report.ts';
 import type { ServiceRecord } from '../../../model/state/command.ts';
+import { someOf } from '../../../model/text.ts';
 import { isRecent } from '../../../model/time.ts';
-import type { ClusterView } from '../../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
-import { jobRecords } from '../commands.ts';
-import { launchesMax, repeatWatchMs } from '../limits.ts';
-import { files } from '../names.ts';
-import { formerIdIn } from '../submission/job-request.ts';
+import { namedJobRecords, scontrol } from '../commands.ts';
+import { errorFrom } from '../errors.ts';
+import { repeatWatchMs, schedulingPauseMaxMs, schedulingPauseMs } from '../limits.ts';
+import { repeatMark, service } from '../names.ts';
+import { ownNode } from '../plan/candidates.ts';
 import { restoredAtS } from './guarded-start.ts';
 import { repeatRecordOf } from './job-records.ts';
+import { labelOf, type Queued, repeatsIn } from './repeats.ts';
+import { pausedPartitions, resumeScheduling } from './scheduling-pause.ts';
+import { copiedStarts, forgetOldStarts, ownStarts, type Start } from './starts.ts';
 
-/** A generous estimate of what slurmd logs for one job. */
-const bytesPerLaunch = 2048;
+/** What the controller has learned since it restored the queue at `atS`. */
+class Watch {
+  /** The answers, by the ID of the member. */
+  readonly starts = new Map<string, readonly Start[]>();
+  /** The jobs that were pending at first. When a machine returns, SLURM may have forgotten them long ago. */
+  pending: readonly Queued[] | undefined;
+  /** The keys of the saved records. */
+  readonly listed = new Set<string>();
+  readonly atS: number;
 
-/** The IDs of the batch jobs that this node launched before a Unix time, except those that SLURM has requeued openly. */
-export async function launchesBefore(
-  host: Host,
-  { beforeS }: RequestOf<'slurm.launches'>,
-): Promise<readonly number[]> {
-  // The log has local times, which is also how Date reads a time without a zone.
-  const { text } = await host.readEnd(files.workerLog, launchesMax * bytesPerLaunch);
-  const lines = text.matchAll(
-    /^\[([\dT:.-]+)\] (?:Launching batch job (\d+) |\[(\d+)\.batch\] .* DUE TO JOB REQUEUE)/gm,
-  );
-  const ids = new Set<number>();
-  for (const [, time = '', launched, requeued] of lines) {
-    if (requeued) ids.delete(Number(requeued));
-    else if (Date.parse(time) < beforeS * 1000) ids.add(Number(launched));
+  constructor(atS: number) {
+    this.atS = atS;
   }
-  return [...ids].slice(-launchesMax);
 }
 
-/** Returns a maintenance step for the active controller, which records each job that had already been launched and starts again. */
-export function repeatedJobs(
-  counterparts: Counterparts,
-  record: (records: readonly ServiceRecord[]) => Promise<boolean>,
-): (host: Host, view: ClusterView) => Promise<void> {
-  let watch = watchOf(0);
-  return async (host, view) => {
-    const { nodes, self } = view;
+export class RepeatedJobs {
+  readonly #counterparts: Counterparts;
+  readonly #record: (records: readonly ServiceRecord[]) => Promise<boolean>;
+  #watch = new Watch(0);
+
+  constructor(counterparts: Counterparts, record: (records: readonly ServiceRecord[]) => Promise<boolean>) {
+    this.#counterparts = counterparts;
+    this.#record = record;
+  }
+
+  /** A maintenance step for the active controller. @throws ServiceError */
+  readonly run = async (host: Host, view: ClusterView): Promise<Partial<ServiceReport>> => {
     const atS = await restoredAtS(host);
-    if (atS === undefined || !isRecent(view, atS * 1000, repeatWatchMs)) return;
-    if (watch.atS !== atS) watch = watchOf(atS);
-    const { answered, launchedOn, restarted } = watch;
-    const request = { beforeS: atS };
-    // The jobs of a node that shuts down are just being requeued.
-    const askable = nodes.filter(node => node.state === 'alive' && !isShuttingDown(node));
-    for (const node of askable.filter(({ id }) => !answered.has(id))) {
-      const ids = await (node.id === self.id
-        ? launchesBefore(host, request)
-        : counterparts.ask(node, 'slurm.launches', request));
-      if (ids !== undefined) answered.add(node.id);
-      for (const id of ids ?? []) launchedOn.set(id, node.name);
+    const isPaused = (await pausedPartitions(host)).length > 0;
+    if (!isPaused) await forgetOldStarts(host);
+    if (atS === undefined) return {};
+    if (this.#watch.atS !== atS) this.#watch = new Watch(atS);
+    const isWithin = (limitMs: number) => isRecent(view, atS * 1000, limitMs);
+    // Until a node has registered, it can still start a script that the previous controller has sent.
+    if (isPaused) this.#watch.starts.clear();
+    let mayResume = !isWithin(schedulingPauseMaxMs);
+    try {
+      const { hasNews, silent } = await this.#ask(host, view);
+      if (!isPaused && !hasNews && !isWithin(repeatWatchMs)) return {};
+      const starts = [...[...this.#watch.starts.values()].flat(), ...(await copiedStarts(host))];
+      const queue = await queueOn(host);
+      await this.#settle(host, view, queue, starts);
+      mayResume ||=
+        !queue.some(job => job.isPending) || (silent.length === 0 && !isWithin(schedulingPauseMs));
+      if (!isPaused || mayResume || silent.length === 0) return {};
+      return { detail: `jobs wait until it is known what has started on ${someOf(silent)}` };
+    } finally {
+      if (isPaused && mayResume) await resumeScheduling(host);
     }
-    const { records } = await jobRecords(host, ['%A', '%u', '%T', '%V', '%S', '%k', '%j'], ['--states=all']);
-    for (const [id = '', user = '', state, submittedS, startedS, comment = '', ...name] of records) {
-      const formerId = formerIdIn(comment) ?? Number(id);
-      // Requeueing a job resets its submission time, so later jobs cannot be excluded until all nodes have answered.
-      const mayBeOld = launchedOn.has(formerId) || answered.size < nodes.length || Number(submittedS) < atS;
-      if (mayBeOld && (state === 'PENDING' || Number(startedS) >= atS) && restarted.size < launchesMax)
-        restarted.set(formerId, { id: Number(id), user, name: name.join(' ').trimEnd() });
-    }
-    await record(
-      [...restarted].flatMap(([formerId, job]) => {
-        const node = launchedOn.get(formerId);
-        return node === undefined ? [] : [repeatRecordOf({ ...job, formerId }, node)];
+  };
+
+  /** Asks the machines that have not answered yet. Resolves with the names of those that are worth waiting for. */
+  async #ask(host: Host, view: ClusterView) {
+    const { starts } = this.#watch;
+    const isWorker = ({ id }: ViewNode) =>
+      view.assignments.some(each => each.service === service && each.role === 'worker' && each.node === id);
+    const asked = view.nodes.filter(
+      node => isWorker(node) && !starts.has(node.id) && node.state !== 'dead' && node.state !== 'left',
+    );
+    await Promise.all(
+      asked.map(async node => {
+        const answer = await (node.id === view.self.id
+          ? ownStarts(host)
+          : this.#counterparts.ask(node, 'slurm.starts', null));
+        // The jobs of a machine that shuts down are just being requeued.
+        const seen = (start: Start) => (isShuttingDown(node) ? { ...start, wasRequeued: true } : start);
+        if (answer) starts.set(node.id, answer.map(seen));
       }),
     );
-  };
+    const silent = asked.filter(({ id }) => !starts.has(id));
+    return {
+      hasNews: silent.length < asked.length,
+      // During an upgrade, an agent may not know the request.
+      silent: silent.filter(({ version }) => version === ownNode(view)?.version).map(({ name }) => name),
+    };
+  }
+
+  async #settle(host: Host, view: ClusterView, queue: readonly Queued[], starts: readonly Start[]) {
+    const watch = this.#watch;
+    const earlier = starts.filter(({ startS }) => startS < watch.atS);
+    watch.pending ??= queue.filter(({ isPending }) => isPending);
+    const present = repeatsIn(queue, starts, watch.atS);
+    const waiting = present.filter(({ job, isUnknown }) => isUnknown && job.isPending).map(({ job }) => job);
+    for (const job of waiting) await mark(host, job);
+    const records = [...repeatsIn(watch.pending, earlier, watch.atS), ...present].map(repeat =>
+      repeatRecordOf(repeat, waiting.includes(repeat.job) && !repeat.job.mayRequeue),
+    );
+    const known = watch.listed.union(new Set(view.serviceRecords.map(({ key }) => key)));
+    const news = new Map(records.filter(({ key }) => !known.has(key)).map(each => [each.key, each]));
+    if (await this.#record([...news.values()])) for (const key of news.keys()) watch.listed.add(key);
+  }
 }
 
-function watchOf(atS: number) {
-  return {
-    atS,
-    /** IDs of the nodes that have reported their launches. */
-    answered: new Set<string>(),
-    /** Job ID → name of the node that launched the job before `atS`. */
-    launchedOn: new Map<number, string>(),
-    /** The jobs that were pending or have started since `atS`, keyed by their first ID. SLURM forgets a job five minutes after its end. */
-    restarted: new Map<number, { readonly id: number; readonly user: string; readonly name: string }>(),
-  };
+/**
+ * SLURM can only requeue a job that runs or has ended, and cancelling it first would fail the jobs that depend on it. So prolog.sh finds
+ * this mark at the next start, and requeues the job before its script runs. A job that must not be requeued waits for its owner.
+ */
+async function mark(host: Host, { id, task, comment, restarts, mayRequeue }: Queued): Promise<void> {
+  const text = `${repeatMark}${restarts}`;
+  if (comment.endsWith(text)) return;
+  const hasEnded = /invalid job id|already (done|finished)/i;
+  if (!mayRequeue) await scontrol(host, ['uhold', labelOf(id, task)], hasEnded);
+  const marked = [comment, text].filter(Boolean).join('; ');
+  await scontrol(host, ['update', `jobid=${labelOf(id, task)}`, `comment=${marked}`], hasEnded);
+}
+
+/** The texts of users come last. */
+const fields =
+  'JobID ArrayJobID ArrayTaskID UserID UserName State SubmitTime StartTime RestartCnt Requeue Comment Name';
+/** Enough for a full queue. */
+const outputMax = 32 * 2 ** 20;
+
+async function queueOn(host: Host): Promise<readonly Queued[]> {
+  const args = ['--states=all', '--array'];
+  const { records, isTruncated } = await namedJobRecords(host, fields.split(' '), args, outputMax);
+  if (isTruncated) throw errorFrom('listing the jobs', 'too many jobs');
+  return records.map(
+    ([
+      id,
+      array,
+      task = '',
+      uid,
+      user = '',
+      state,
+      submitS,
+      startS,
+      restarts,
+      requeue,
+      comment,
+      ...name
+    ]) => ({
+      ...(/^\d+$/.test(task) ? { id: Number(array), task: Number(task) } : { id: Number(id) }),
+      uid: Number(uid),
+      user,
+      name: name.join(' '),
+      comment: comment === '(null)' ? '' : (comment ?? ''),
+      isPending: state === 'PENDING',
+      submitS: Number(submitS),
+      startS: Number(startS) || 0,
+      restarts: Number(restarts),
+      mayRequeue: requeue === '1',
+    }),
+  );
 }

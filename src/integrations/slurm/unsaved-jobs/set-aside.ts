@@ -49,13 +49,17 @@ export async function nextSavedId(host: Host): Promise<number | undefined> {
 
 /**
  * Sets aside the job files that slurmctld would delete. Runs every time slurmctld is about to start, even after a crash.
- * @returns the lowest ID that is safe to assign to a new job (undefined if there is no minimum), and whether job_state has a known format
+ * @returns the lowest ID that is safe to assign to a new job (undefined if there is no minimum), whether job_state has a known format,
+ * and whether there are batch jobs
  */
-export async function setAside(
-  host: Host,
-): Promise<{ readonly firstJobId: number | undefined; readonly isKnown: boolean }> {
+export async function setAside(host: Host): Promise<{
+  readonly firstJobId: number | undefined;
+  readonly isKnown: boolean;
+  readonly hasJobs: boolean;
+}> {
   await host.ensureFolder(folders.requests, { mode: 0o700, owner: 'slurm' });
   await host.ensureFolder(folders.unrecorded, { mode: 0o700, owner: 'slurm' });
+  await host.ensureFolder(folders.starts, { mode: 0o700, owner: 'slurm' });
   const next = await nextSavedId(host);
   const jobs = await jobFolders(host, folders.state);
   if (next !== undefined) {
@@ -66,7 +70,7 @@ export async function setAside(
   const isUnused = next === 0 && jobs.size === 0;
   // When job IDs run out, SLURM wraps around to the lowest ID.
   const firstJobId = !isUnused && highest + jobIdGap < jobIdMax ? highest + jobIdGap : undefined;
-  return { firstJobId, isKnown: next !== undefined };
+  return { firstJobId, isKnown: next !== undefined, hasJobs: jobs.size > 0 };
 }
 
 /** Maps each job's ID to its folder. */

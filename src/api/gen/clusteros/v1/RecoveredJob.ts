@@ -9,6 +9,7 @@ export interface RecoveredJob {
   'name'?: (string);
   'note'?: (string);
   'atMs'?: (number | string | Long);
+  'task'?: (string);
 }
 
 export interface RecoveredJob__Output {
@@ -18,4 +19,5 @@ export interface RecoveredJob__Output {
   'name': (string);
   'note': (string);
   'atMs': (number);
+  'task': (string);
 }
