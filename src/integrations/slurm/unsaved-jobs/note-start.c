@@ -11,7 +11,7 @@
 // From slurm/spank.h and slurm/slurm.h.
 typedef struct spank_handle *spank_t;
 int spank_get_item(spank_t, int item, ...);
-void slurm_error(const char *format, ...);
+void slurm_info(const char *format, ...);
 enum { item_uid = 0, item_id = 2, item_step = 3, item_array = 30, item_task = 31 };
 static const uint32_t batch_step = 0xfffffffb, no_task = 0xfffffffe;
 
@@ -73,7 +73,8 @@ int slurm_spank_task_post_fork(spank_t spank, int argc, char **argv) {
   if (task == no_task) snprintf(job, sizeof job, "%u", id);
   else snprintf(job, sizeof job, "%u_%u", array, task);
   snprintf(note, sizeof note, "%lu,%s,%u,%u,%.63s", start_of(id), job, id, uid, getenv("SLURMD_NODENAME") ?: "");
-  if (save(id, note) != 0) slurm_error("cannot note the start of job %s in " RING, job);
-  if (tell_standby(note) != 0) slurm_error("no standby has heard that job %s starts", job);
+  // An error would also be written into the job's output.
+  if (save(id, note) != 0) slurm_info("cannot note the start of job %s in " RING, job);
+  if (tell_standby(note) != 0) slurm_info("no standby has heard that job %s starts", job);
   return 0;
 }

@@ -18,7 +18,7 @@ import { restoredAtS } from './guarded-start.ts';
 import { repeatRecordOf } from './job-records.ts';
 import { labelOf, type Queued, repeatsIn } from './repeats.ts';
 import { pausedPartitions, resumeScheduling } from './scheduling-pause.ts';
-import { copiedStarts, forgetOldStarts, ownStarts, type Start } from './starts.ts';
+import { copiedStarts, keepStartsFolder, ownStarts, type Start } from './starts.ts';
 
 /** What the controller has learned since it restored the queue at `atS`. */
 class Watch {
@@ -49,7 +49,7 @@ export class RepeatedJobs {
   readonly run = async (host: Host, view: ClusterView): Promise<Partial<ServiceReport>> => {
     const atS = await restoredAtS(host);
     const isPaused = (await pausedPartitions(host)).length > 0;
-    if (!isPaused) await forgetOldStarts(host);
+    if (!isPaused) await keepStartsFolder(host);
     if (atS === undefined) return {};
     if (this.#watch.atS !== atS) this.#watch = new Watch(atS);
     const isWithin = (limitMs: number) => isRecent(view, atS * 1000, limitMs);

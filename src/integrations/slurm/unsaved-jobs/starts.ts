@@ -64,8 +64,10 @@ export async function releaseStarts(host: Host, isCopied: (path: string) => bool
       await host.removeFile(`${folders.uncopiedStarts}/${name}`);
 }
 
-/** The names begin with the time, so the oldest come first. */
-export async function forgetOldStarts(host: Host): Promise<void> {
+/** Creates the folder of the copied starts, and deletes the oldest. Their names begin with the time. */
+export async function keepStartsFolder(host: Host): Promise<void> {
+  if (!(await host.listFolder(folders.state)).includes(basename(folders.starts)))
+    await host.ensureFolder(folders.starts, { mode: 0o700, owner: 'slurm' });
   for (const name of (await host.listFolder(folders.starts)).slice(0, -copiedStartsKept))
     await host.removeFile(`${folders.starts}/${name}`);
 }

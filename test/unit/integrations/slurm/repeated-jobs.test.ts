@@ -65,7 +65,7 @@ async function restored(...queue: Queued[]) {
   const run = host.run.bind(host);
   host.run = async (program, args, options) => {
     if (program !== 'squeue') return run(program, args, options);
-    const end = options.env?.SQUEUE_FORMAT2?.split(':').at(-1);
+    const end = options?.env?.SQUEUE_FORMAT2?.split(':').at(-1);
     const lines = queue.map(job => {
       const { id, uid, user, submitS, startS, restarts, comment, name } = job;
       const state = job.isPending ? 'PENDING' : 'RUNNING';
