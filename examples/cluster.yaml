@@ -34,7 +34,7 @@ shares:
   - { tags: { kind: workstation }, desktopCores: 4 }
 
 home: { storage: replicated } # as in a new cluster
-# backup: { repository: "sftp:lab@nas:backup" } # needs the package restic
+# backup: { repository: "sftp:lab@nas:backup" } # replaces the automatic backup
 
 access:
   - { who: ada@example.com, role: administrator }

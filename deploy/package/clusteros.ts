@@ -75,7 +75,7 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       Depends:
         'libatomic1, libc6 (>= 2.28), libgcc-s1 (>= 4.2), libstdc++6 (>= 5.2), init-system-helpers (>= 1.54), btrfs-progs, iproute2, nftables, passwd, procps, systemd (>= 247)',
       Recommends:
-        'munge, clusteros-slurm | slurm-wlm, acl, libpam-systemd, libpmix-dev, lmod, logrotate, mtools, python-is-python3, rsync, xauth, chrony | time-daemon',
+        'munge, clusteros-slurm | slurm-wlm, clusteros-restic | restic, acl, libpam-systemd, libpmix-dev, lmod, logrotate, mtools, python-is-python3, rsync, xauth, chrony | time-daemon',
       Suggests:
         'clusteros-apptainer | apptainer, clusteros-machine, conntrack, drbd-utils, iw, mariadb-server-core, netplan.io, nfs-kernel-server, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant, xfsprogs',
       ...supportFields(shipped.node),

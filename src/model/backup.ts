@@ -28,7 +28,13 @@ export const backupSettingsShape = z.strictObject({
       'must be on a disk of its own, where users cannot change it',
     )
     .default('')
-    .describe('The restic repository. If empty, there are no backups.'),
+    .describe('The restic repository. If empty, `automatic` decides.'),
+  automatic: z
+    .boolean()
+    .default(true)
+    .describe(
+      'Whether a cluster without a repository keeps a backup of limited size on one of its machines.',
+    ),
   member: z
     .string()
     .default('')
@@ -60,6 +66,42 @@ export function settingsFrom(value: unknown): BackupSettings | { readonly refuse
 
 export const settingsIn = sectionReader(service, backupSettingsShape, settingsFrom);
 
+/** Has the repository of the automatic backup, on the system disk of one member. Only root can enter it. */
+export const automaticFolder = '/srv/clusteros-backup';
+export const automaticSecret = `${service}/automatic-password`;
+
+/** Whether the cluster makes the backups that nobody has asked for. */
+export function isAutomatic(view: Pick<ClusterView, 'settings'>): boolean {
+  const { repository, automatic } = settingsIn(view);
+  return repository === '' && automatic && storageInUse(view) !== 'none';
+}
+
+/** The password of the repository that is in use; empty if there is none yet. */
+export const passwordIn = (view: ClusterView) =>
+  isAutomatic(view) ? secretText(view, automaticSecret) : secretOf(view, 'password');
+
+const latestRecord = ({ serviceRecords }: Pick<ClusterView, 'serviceRecords'>, key: string) =>
+  serviceRecords.findLast(each => each.service === service && each.key === key);
+
+export const placeKey = 'place';
+/** `node` has the automatic backup, which began at `sinceMs`, and `from` has sent it there. `from` is empty if it has begun there. */
+const placeShape = z.object({ node: z.string(), from: z.string(), sinceMs: z.number() });
+
+/** Undefined before the first automatic backup. */
+export const placeIn = (view: ClusterView) => placeShape.safeParse(latestRecord(view, placeKey)?.fields).data;
+
+/** The member that has the automatic backup; undefined if there is none yet, or if it has been removed. */
+export const holderIn = (view: ClusterView): ViewNode | undefined =>
+  view.nodes.find(({ id }) => id === placeIn(view)?.node);
+
+/** When the repository that is in use was chosen. The records of its results carry this value. */
+export const sinceMsIn = (view: ClusterView): number =>
+  (isAutomatic(view) ? placeIn(view)?.sinceMs : undefined) ?? settingsIn(view).sinceMs;
+
+export const fetchedKey = 'password-fetched';
+/** Only a person can replace the password, so one look at it is enough for ever. */
+export const isPasswordFetched = (view: ClusterView) => latestRecord(view, fetchedKey) !== undefined;
+
 /** The members that make the backups unless the settings name one, best first. */
 const candidatesIn = (view: ClusterView): readonly ViewNode[] =>
   storageInUse(view) === 'replicated' && storageMembers(view).length > 0
@@ -76,9 +118,9 @@ export const ownClusters = (view: ClusterView): readonly string[] => [
 /** How long the member that makes the backups may be unreachable. A network gap must not start a second backup on another member. */
 export const runnerAwayMs = 120_000;
 
-/** The member that makes the backups now; undefined if it is offline. */
+/** The member that reaches the repository now; undefined if it is offline. */
 export function runnerIn(view: ClusterView): ViewNode | undefined {
-  const { member } = settingsIn(view);
+  const member = isAutomatic(view) ? holderIn(view)?.name : settingsIn(view).member;
   const able = member === '' ? candidatesIn(view) : view.nodes.filter(({ name }) => name === member);
   return able.find(each => isHere(each) || each.awayMs < runnerAwayMs);
 }
@@ -121,6 +163,10 @@ export const restoreResult = z.object({
   blocked: z.array(z.string()),
   /** The number of files and folders that the user may not read or put back. */
   denied: z.number(),
+  /** The first few folders that the backup has left out because they have a CACHEDIR.TAG. */
+  caches: z.array(z.string()).optional(),
+  /** The backup of this folder had no room for larger files; 0 if it had room for all. */
+  fileBytesMax: z.number().optional(),
 });
 export type RestoreResult = z.infer<typeof restoreResult>;
 
@@ -133,6 +179,7 @@ export type TaskStatus = z.infer<typeof taskStatus>;
 
 /** The places of the cluster's own files in a backup. */
 export const stateInBackup = '/cluster.json';
+export const leftOutInBackup = '/left-out.json';
 export const accountsInBackup = '/accounting/accounting.sql.gz';
 export const objectsInBackup = '/kubernetes/objects.json.gz';
 
@@ -141,7 +188,7 @@ export type RecordKey = 'done' | 'failed' | 'checked' | 'check-failed';
 /** The latest success or failure, of a backup or of a check, with the present repository. */
 export const recordOf = (view: ClusterView, key: RecordKey) =>
   view.serviceRecords.findLast(
-    each => each.service === service && each.key === key && each.fields.sinceMs === settingsIn(view).sinceMs,
+    each => each.service === service && each.key === key && each.fields.sinceMs === sinceMsIn(view),
   );
 
 /** Returns the failure if it came after the success. The order in the log decides, because a clock may have been wrong. */

@@ -86,7 +86,7 @@ export const configShape = z.strictObject({
   home: homeShape.prefault({}).describe('The storage of the home folders and the projects.'),
   data: dataShape.shape.folders,
   backup: backupSettingsShape
-    .pick({ repository: true, member: true, at: true })
+    .pick({ repository: true, automatic: true, member: true, at: true })
     .prefault({})
     .describe('The nightly backup. `clusterctl backup set` also stores its secrets.'),
   access: accessShape.shape.entries,

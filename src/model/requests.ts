@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { accountName, accountShape, renumberingShape } from './accounts.ts';
 import { backupShape, restoreResult, taskStatus, versionShape } from './backup.ts';
+import { offerShape } from './backup-place.ts';
 import { inspectionShape } from './data.ts';
 import { shareShape } from './division.ts';
 import { filePlanShape, placeShape } from './file-plan.ts';
@@ -175,6 +176,8 @@ const versioned = z.object({ version: count });
 const forStep = versioned.extend({ operation: count });
 /** `uid` is the user who asks; 0 for an administrator. */
 const forUser = versioned.extend({ uid: count });
+const repositoryFolder = text.regex(/^(keys|index|snapshots|data\/[0-9a-f]{2})?$/);
+const repositoryName = text.regex(/^(config|[0-9a-f]{64})$/);
 const files = {
   /** A recent answer may come from a cache. */
   'home.usage': request(z.object({ isRecent: z.boolean() }), homeUsage),
@@ -215,6 +218,12 @@ const files = {
   ),
   /** The names of the people whose programs on the member have something open in this data folder. */
   'data.users': request(z.object({ name: text }), list(text)),
+  /** What the member can offer to the automatic backup. */
+  'backup.room': request(none, offerShape),
+  /** The names in a folder of the automatic backup's repository, and a piece of one of its files. */
+  'backup.names': request(z.object({ folder: repositoryFolder }), list(repositoryName)),
+  'backup.piece': request(z.object({ folder: repositoryFolder, name: repositoryName, offset: count }), piece),
+  'backup.isOnSystemDisk': request(z.object({ path: text.startsWith('/') }), z.boolean()),
   'backup.save': request(forStep.extend({ creates: z.boolean() }), taskStatus),
   /** With `ifDue`, does nothing if the last check was good and is less than a week old. */
   'backup.check': request(forStep.extend({ ifDue: z.boolean(), readsAll: z.boolean() }), taskStatus),

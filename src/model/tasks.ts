@@ -36,6 +36,10 @@ export type Shared = z.infer<typeof shared>;
 const repository = z.object({ address: text, password: text, environment: text, sshKey: text });
 export type Repository = z.infer<typeof repository>;
 
+/** The size that the automatic backup may have, and the free space that it must leave on its disk at any moment. */
+const bound = z.object({ bytesMax: count, keptFreeBytes: count });
+export type Bound = z.infer<typeof bound>;
+
 /** `id` is the UID of a home or of a service's folder, and the GID of a project. A private home's owner has no group of her own. */
 const wantedFolder = z.object({
   path: text,
@@ -152,10 +156,25 @@ export const tasks = {
     },
     repairedVolume,
   ),
-  /** `source` is the folder to save, without its entries `skipped`. `omitted` names the files that were left out on purpose. */
+  /** `source` is the folder to save, without its entries `skipped`. `omitted` names the files that would take too long to read, and
+   * `cutoff` counts those that were too large for the `bound`. */
   backup: task(
-    { repository, cluster: text, creates: z.boolean(), source: shared, skipped: list(text), state: text },
-    z.object({ backup: text, files: count, bytes: count, omitted: list(text) }),
+    {
+      repository,
+      cluster: text,
+      creates: z.boolean(),
+      source: shared,
+      skipped: list(text),
+      state: text,
+      bound: bound.optional(),
+    },
+    z.object({
+      backup: text,
+      files: count,
+      bytes: count,
+      omitted: list(text),
+      cutoff: z.object({ fileBytesMax: count, files: count, bytes: count }).optional(),
+    }),
   ),
   /** Reads a part of the repository, or all of it, and restores a sample of the newest backup. */
   check: task(
@@ -163,7 +182,10 @@ export const tasks = {
     z.object({ files: count }),
   ),
   /** `nowMs` is a time that the members agree on. `restoring` lists the users whose restore is running. */
-  prune: task({ repository, cluster: text, shared, nowMs: count, restoring: list(count) }, z.null()),
+  prune: task(
+    { repository, cluster: text, shared, nowMs: count, restoring: list(count), bound: bound.optional() },
+    z.null(),
+  ),
   list: task(reader, list(backupShape)),
   versions: task({ ...reader, path: text }, list(versionShape)),
   /** Writes one of the cluster's own files in a backup to `target`. Answers with false if the backup lacks it. */

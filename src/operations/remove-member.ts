@@ -1,9 +1,11 @@
 // Removes a member permanently, and then replaces the keys that it still has.
 
 import { type Services, workLeft } from '../model/availability.ts';
+import { isMovingFrom } from '../model/backup-place.ts';
 import { type Disruption, isEvacuating, isHere } from '../model/drains.ts';
 import { type OperationOf, rebootsIn, stepOf } from '../model/operations.ts';
 import { problemText } from '../model/problems/catalogue.ts';
+import { ifReadable } from '../model/section.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import type { OperationContext, Sequence } from './operation.ts';
 import { dayMs, hourMs, jobsLimitMs, kubernetesObstacle, StepFailure } from './operation.ts';
@@ -41,6 +43,11 @@ function workObstacle(context: OperationContext, operation: OperationOf<'remove'
   return kubernetesObstacle(view, node) ?? workLeft(view, context.services, node)[0]?.text;
 }
 
+function backupObstacle(view: ClusterView, node: string): string | undefined {
+  const isMoving = ifReadable(() => isMovingFrom(view, node));
+  return isMoving ? 'moving the backups to another machine' : undefined;
+}
+
 /** Says why the other voters may not be a majority; undefined if they are, or must do without this one already. */
 function voterObstacle(view: ClusterView, voters: readonly string[], node: string): string | undefined {
   if (!view.nodes.some(each => each.id === node && isHere(each))) return undefined;
@@ -62,6 +69,7 @@ export const removeMember: Sequence<'remove'> = {
       limitMs: dayMs,
       run: async (context, operation) =>
         (operation.spec.leaves ? workObstacle(context, operation) : undefined) ??
+        backupObstacle(context.view(), operation.node) ??
         serviceObstacle(context, operation),
     },
     {

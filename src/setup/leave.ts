@@ -15,6 +15,7 @@ import { agentUnit, systemctl } from '../host/systemd.ts';
 import { aptGet, ask, installedOn, simulate } from '../integrations/apt/apt.ts';
 import { partOf } from '../integrations/apt/guarded.ts';
 import { Installer } from '../integrations/apt/install.ts';
+import { automaticFolder } from '../model/backup.ts';
 import { copiesFolder, formerFolder, sharedFolder } from '../model/home.ts';
 import { scratchImage } from '../model/scratch.ts';
 
@@ -114,6 +115,7 @@ async function placesOfFiles(isLast: boolean): Promise<readonly string[]> {
   const places = [
     (await has(copiesFolder)) &&
       `${copiesFolder}: ${isLast ? 'the homes and the projects' : 'an earlier copy of the shared folders'}. "mount FOLDER/files.img /media" shows them`,
+    (await has(automaticFolder)) && `${automaticFolder}: the automatic backups, which are encrypted`,
     (await has(sharedFolder)) && `${sharedFolder}: the homes and the projects that only this machine had`,
     (await has(formerFolder)) &&
       `${formerFolder}: the originals of files that have moved into the shared folders`,

@@ -14,7 +14,7 @@ export function stillMissing(
     members < 3 &&
       'three machines, so that the cluster and its files survive the loss of one: clusterctl invite',
     home.storage === 'none' && 'shared homes: see "Share the home folders" in files.md',
-    backup.repository === '' && 'a backup: clusterctl backup set REPOSITORY',
+    backup.repository === '' && 'a backup outside the cluster: clusterctl backup set REPOSITORY',
     notify.format === 'off' && 'notifications: clusterctl cluster notify set',
     slurm.accounting.pending === true &&
       'accounting and fair share, which start on the first machine without MySQL',

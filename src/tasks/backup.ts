@@ -1,13 +1,17 @@
-// Saves the shared folders and the cluster's own files. A snapshot has /cluster, /cluster.json, /accounting and /kubernetes, so restic alone can read it.
-import { mkdirSync, writeFileSync } from 'node:fs';
+// Saves the shared folders and the cluster's own files. A snapshot has /cluster, /cluster.json, /accounting, /kubernetes and /left-out.json,
+// so restic alone can read it.
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { z } from 'zod';
-import { accountsInBackup, objectsInBackup, stateInBackup } from '../model/backup.ts';
+import { accountsInBackup, leftOutInBackup, objectsInBackup, stateInBackup } from '../model/backup.ts';
 import { sharedFolder } from '../model/home.ts';
-import { type InputOf, type OutputOf, snapshotTop } from '../model/tasks.ts';
+import { type Bound, type InputOf, type OutputOf, snapshotTop } from '../model/tasks.ts';
+import { newestShare, noRoom, requireRoom, trim } from './bound.ts';
 import { namesIn } from './folder.ts';
 import { findHoles } from './holes.ts';
-import { type Message, partialTag, Restic } from './restic.ts';
+import { type Census, findCaches, type LeftOut } from './left-out.ts';
+import { Pins } from './pins.ts';
+import { decodedLikeRestic, type Message, partialTag, Restic } from './restic.ts';
 import { attach, topOf, type Work } from './work.ts';
 
 const summaryShape = z.object({
@@ -36,9 +40,25 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
   for (const each of dumps) mkdirSync(top + each, { recursive: true });
   const restic = await Restic.open(input.repository, work, input.creates);
   await restic.run(['unlock']);
-  work.progress('looking for sparse files');
+  const { bound, repository } = input;
+  if (bound) {
+    await trim(restic, repository.address, bound, new Pins(topOf(input.source)).snapshots());
+    requireRoom(repository.address, bound);
+  }
+  work.progress('looking for caches and sparse files');
   const skipped = input.skipped.map(name => `${source}/${name}`);
-  const holes = await findHoles(source, skipped);
+  const rawCaches = await findCaches(source, skipped);
+  const holes = await findHoles(source, skipped, rawCaches);
+  const caches = [...rawCaches].map(decodedLikeRestic);
+  const cutoff = bound && cutoffFor(bound, holes.census, top);
+  const leftOut: LeftOut = {
+    caches: caches.map(path => path.slice(top.length)),
+    fileBytesMax: cutoff?.fileBytesMax,
+  };
+  writeFileSync(top + leftOutInBackup, JSON.stringify(leftOut), { mode: 0o600 });
+  // restic would leave these out like any other file.
+  const neededBytes = Math.max(...[stateInBackup, leftOutInBackup].map(each => statSync(top + each).size));
+  if (cutoff && cutoff.fileBytesMax < neededBytes) throw noRoom();
   const omitted = holes.paths.map(path => path.slice(top.length));
   let summary: z.infer<typeof summaryShape> | undefined;
   const unread: string[] = [];
@@ -46,13 +66,13 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
   const options = [
     `--host=${input.cluster}`,
     `--tag=${partialTag}`,
-    // Inodes differ between the copies.
-    '--ignore-inode',
     ...skipped.map(each => `--exclude=${each}`),
-    `--exclude-file=${restic.patternFile(holes.paths)}`,
-    `--exclude-larger-than=${holes.bytesMax}`,
+    `--exclude-file=${restic.patternFile([...holes.paths, ...caches])}`,
+    `--exclude-larger-than=${cutoff?.fileBytesMax ?? holes.bytesMax}`,
   ];
-  const entries = [sharedFolder, stateInBackup, ...dumps].map(each => basename(each));
+  // restic reads a file again if its size, mtime, ctime or inode has changed since the last snapshot with the same entries. Those without
+  // /left-out.json went by size and mtime alone, so their contents must never be taken over.
+  const entries = [sharedFolder, stateInBackup, leftOutInBackup, ...dumps].map(each => basename(each));
   await restic.run(['backup', ...options, ...entries], {
     cwd: top,
     accepts: [incompleteCode],
@@ -60,6 +80,7 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
       if (message.message_type === 'summary') summary = summaryShape.parse(message);
       else {
         requireSameSize(message, holes.totalBytes, top);
+        if (bound) requireRoom(repository.address, bound);
         showProgress(message);
       }
     },
@@ -81,7 +102,14 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
     files: summary.total_files_processed,
     bytes: summary.total_bytes_processed,
     omitted: omitted.slice(0, omittedMax),
+    ...(cutoff && { cutoff }),
   };
+}
+
+function cutoffFor({ bytesMax }: Bound, census: Census, top: string) {
+  for (const file of [stateInBackup, accountsInBackup, objectsInBackup])
+    census.add(statSync(top + file, { throwIfNoEntry: false })?.size ?? 0);
+  return census.cutoff(newestShare * bytesMax);
 }
 
 /** @throws Error if restic has read far more than there was. Sparse files that were created after the search could keep it busy for days */

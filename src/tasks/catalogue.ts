@@ -1,11 +1,12 @@
 // Says which backups there are, and what they have.
 import { renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { unescapedPath } from '../host/raw-paths.ts';
 import type { Backup, Version } from '../model/backup.ts';
 import { sharedFolder } from '../model/home.ts';
 import type { Account, InputOf } from '../model/tasks.ts';
 import { namesIn, permits } from './folder.ts';
-import { isPartial, type Node, Restic, type Snapshot } from './restic.ts';
+import { decodedLikeRestic, exactPartOf, isPartial, type Node, Restic, type Snapshot } from './restic.ts';
 import type { Work } from './work.ts';
 
 /** Where a snapshot has the shared folders. Those of 0.2.0 have only /home, at their top. Undefined if it has no files at all. */
@@ -30,7 +31,7 @@ export interface Found {
   readonly names: readonly string[];
 }
 
-/** Looks up a path in the shared folders. Resolves with undefined if the snapshot lacks it, or if it was closed to the account. */
+/** Looks up a path of the API in the shared folders. Resolves with undefined if the snapshot lacks it, or if it was closed to the account. */
 export async function lookUp(
   restic: Restic,
   snapshot: Snapshot,
@@ -39,18 +40,25 @@ export async function lookUp(
 ): Promise<Found | undefined> {
   const top = topIn(snapshot);
   if (top === undefined) return undefined;
-  const wanted = top + path.slice(sharedFolder.length) || '/';
+  const wanted = top + decodedLikeRestic(unescapedPath(path)).slice(sharedFolder.length) || '/';
   const way = namesIn(wanted).map((_, at, names) => `/${names.slice(0, at + 1).join('/')}`);
   const nodes: Node[] = [];
   const names: string[] = [];
-  await restic.list(snapshot.id, way, false, node => {
+  const onNode = (node: Node) => {
     if (way.includes(node.path)) nodes.push(node);
     else if (dirname(node.path) === wanted) names.push(basename(node.path));
-  });
-  const node = nodes.at(-1);
-  const parents = nodes.slice(0, -1);
+  };
+  const exact = way.filter(each => each === exactPartOf(each));
+  await restic.list(snapshot.id, exact, false, onNode);
+  // That has shown the entries of the last exact folder, but nothing in them.
+  const firstInexact = way[exact.length];
+  if (firstInexact !== undefined && firstInexact !== wanted)
+    await restic.listBelow(snapshot.id, firstInexact, node => node.path !== firstInexact && onNode(node));
+  // Several names that are not UTF-8 can look the same here.
+  const node = nodes.findLast(each => each.path === wanted);
+  const parents = nodes.filter(each => each.path !== wanted);
   const isOpen = !account || parents.every(each => permits(each, account, 0o1));
-  return node?.path === wanted && isOpen && mayRead(node, account) ? { node, parents, names } : undefined;
+  return node && isOpen && mayRead(node, account) ? { node, parents, names } : undefined;
 }
 
 export async function listBackups(input: InputOf<'list'>, work: Work): Promise<readonly Backup[]> {

@@ -2,6 +2,7 @@
 // `truncate -s 15T x` would cost everybody a day.
 import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { Census, isBelowAny, pruning } from './left-out.ts';
 import { decodedLikeRestic, pathMax } from './restic.ts';
 import { stream } from './work.ts';
 
@@ -13,6 +14,8 @@ const ratioMax = 16;
 const repeatedShare = 1 / 64;
 /** restic compares every file with every pattern, at about 50 ns each. */
 const patternsPerUserMax = 5000;
+/** Opening a smaller file costs more than reading it. */
+const suspectBytesMin = 64 * 1024;
 
 export interface FileSize {
   readonly path: string;
@@ -40,25 +43,35 @@ export function beyondAllowance(files: readonly FileSize[]): readonly FileSize[]
 }
 
 /**
- * Returns the paths to leave out, a size that no other file reaches, for those that appear during the backup, and the size of all other
- * files above 64 KiB.
+ * Returns the paths to leave out, a size that no other file reaches, for those that appear during the backup, and the sizes of all other
+ * files.
  * @param skipped folders that are not searched
+ * @param caches the raw paths of more such folders, which may be too many for a command line
  */
-export async function findHoles(folder: string, skipped: readonly string[]) {
+export async function findHoles(
+  folder: string,
+  skipped: readonly string[],
+  caches: ReadonlySet<string> = new Set(),
+) {
+  const census = new Census();
   const suspects: FileSize[] = [];
   const linked = new Set<string>();
   let largestBytes = 0;
   let totalBytes = 0;
-  const pruning = skipped.flatMap(each => ['-path', each, '-prune', '-o']);
-  const listing = ['-type', 'f', '-size', '+64k', '-printf', '%U %s %b %n %i %p\\0'];
+  const keep = ({ bytes }: FileSize) => {
+    largestBytes = Math.max(largestBytes, bytes);
+    totalBytes += bytes;
+    census.add(bytes);
+  };
+  const listing = ['-type', 'f', '-printf', '%U %s %b %n %i %p\\0'];
   // find fails if a file vanishes. The backup reports what cannot be read.
-  await stream(['find', folder, ...pruning, ...listing], {
+  await stream(['find', folder, ...pruning(skipped), ...listing], {
     separator: '\0',
     encoding: 'latin1',
     onOutput(record) {
       const [uid, bytes, blocks, links, inode = '', ...path] = record.split(' ');
       // restic cannot open a longer path.
-      if (record.length > pathMax + 128) return;
+      if (record.length > pathMax + 128 || isBelowAny(caches, path.join(' '))) return;
       const isRepeated = linked.has(inode);
       if (Number(links) > ratioMax) linked.add(inode);
       const file = {
@@ -68,21 +81,24 @@ export async function findHoles(folder: string, skipped: readonly string[]) {
         storedBytes: 512 * Number(blocks),
         isRepeated,
       };
-      totalBytes += file.bytes;
-      if (excessOf(file) > 0) suspects.push(file);
-      else largestBytes = Math.max(largestBytes, file.bytes);
+      if (file.bytes > suspectBytesMin && excessOf(file) > 0) suspects.push(file);
+      else keep(file);
     },
   });
   const omitted = new Set(beyondAllowance(suspects));
-  for (const file of suspects) if (!omitted.has(file)) largestBytes = Math.max(largestBytes, file.bytes);
-  for (const file of omitted) totalBytes -= file.bytes;
+  for (const file of suspects) if (!omitted.has(file)) keep(file);
   const paths = [...Map.groupBy(omitted, ({ uid }) => uid)].flatMap(([uid, files]) =>
     fewerPaths(
       files.map(({ path }) => path),
       parent => parent !== folder && dirname(parent) !== folder && mayEmpty(uid, parent),
     ),
   );
-  return { paths: paths.map(decodedLikeRestic), bytesMax: 2 * largestBytes + excessBytesMax, totalBytes };
+  return {
+    paths: paths.map(decodedLikeRestic),
+    bytesMax: 2 * largestBytes + excessBytesMax,
+    totalBytes,
+    census,
+  };
 }
 
 /** Whether the user could delete what is in a folder anyway, because it is hers or a project's. */

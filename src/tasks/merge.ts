@@ -14,6 +14,8 @@ export interface MergeRules {
   readonly isWithheld?: (path: string) => boolean;
   /** Whether a staged folder only leads to what is wanted. Its mode is never applied. */
   readonly isOnTheWay?: (path: string) => boolean;
+  /** Gets the raw path of each staged entry that is dropped, because its name exists. */
+  readonly onDropped?: (path: string) => void;
   readonly onProgress?: (tally: Tally) => void;
 }
 
@@ -75,7 +77,10 @@ export class Merge {
       return;
     }
     const outcome = present ? this.#outcomeOf(staged, live, name, path, [incoming, present]) : 'add';
-    if (outcome === 'drop') return;
+    if (outcome === 'drop') {
+      this.#rules.onDropped?.(path);
+      return;
+    }
     const other = outcome === 'beside' || outcome === 'displace' ? freeName(live, name) : undefined;
     if (other !== undefined) this.#tally.conflicts += 1;
     if (other !== undefined && outcome === 'displace')

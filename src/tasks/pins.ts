@@ -56,11 +56,15 @@ export class Pins {
 
   /** Deletes the pins that have expired, and returns the snapshots of the others. */
   expire(nowMs: number): readonly string[] {
-    return readdirSync(this.#folder).flatMap(name => {
-      const file = `${this.#folder}/${name}`;
-      if (nowMs - lstatSync(file).mtimeMs < pinLifeMs) return pinIn(file)?.snapshot ?? [];
-      rmSync(file);
-      return [];
-    });
+    for (const file of this.#files()) if (nowMs - lstatSync(file).mtimeMs >= pinLifeMs) rmSync(file);
+    return this.snapshots();
+  }
+
+  snapshots(): readonly string[] {
+    return this.#files().flatMap(file => pinIn(file)?.snapshot ?? []);
+  }
+
+  #files(): readonly string[] {
+    return readdirSync(this.#folder).map(name => `${this.#folder}/${name}`);
   }
 }

@@ -2,6 +2,7 @@
 import { lstatSync } from 'node:fs';
 import { z } from 'zod';
 import type { InputOf } from '../model/tasks.ts';
+import { trim } from './bound.ts';
 import { Pins } from './pins.ts';
 import { isPartial, Restic, type Snapshot, snapshotShape } from './restic.ts';
 import { discard, stagedAs, topOf, type Work } from './work.ts';
@@ -16,7 +17,7 @@ const groupsShape = z.array(
 );
 
 export async function prune(
-  { repository, cluster, shared, nowMs, restoring }: InputOf<'prune'>,
+  { repository, cluster, shared, nowMs, restoring, bound }: InputOf<'prune'>,
   work: Work,
 ): Promise<null> {
   const top = topOf(shared);
@@ -40,9 +41,11 @@ export async function prune(
   const pinned = new Pins(top).expire(nowMs);
   const ids = old.map(({ id }) => id).filter(id => !pinned.includes(id));
   work.progress('deleting old backups');
-  if (ids.length === 0) return null;
-  // A task that was killed has left its lock, which restic would wait for in vain.
-  await restic.run(['unlock']);
-  await restic.run(['forget', '--prune', ...ids]);
+  if (ids.length > 0) {
+    // A task that was killed has left its lock, which restic would wait for in vain.
+    await restic.run(['unlock']);
+    await restic.run(['forget', '--prune', ...ids]);
+  }
+  if (bound) await trim(restic, repository.address, bound, pinned);
   return null;
 }

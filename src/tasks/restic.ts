@@ -3,7 +3,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { z } from 'zod';
 import { environmentFile, proxyIn } from '../host/proxy.ts';
-import { privateRestic } from '../model/backup.ts';
+import { utf8Sequence } from '../host/raw-paths.ts';
+import { automaticFolder, privateRestic } from '../model/backup.ts';
 import type { Account, Repository } from '../model/tasks.ts';
 import { type Command, stream, type Work } from './work.ts';
 
@@ -56,6 +57,8 @@ export type Message = z.infer<typeof message>;
 
 interface RunOptions {
   readonly onMessage?: (message: Message) => void;
+  /** Gets the lines of the output as they are, instead of the other callbacks. */
+  readonly onText?: (line: string) => void;
   /** Gets the output of the commands that print one array. */
   readonly onArray?: (items: readonly unknown[]) => void;
   /** Gets the file and the cause of each error after which restic continues. */
@@ -109,7 +112,7 @@ export class Restic {
     };
     const code = await stream([...this.#command(account), ...args], {
       env: this.#environment(),
-      onOutput: line => onLine(line, false),
+      onOutput: options.onText ?? (line => onLine(line, false)),
       onError: line => onLine(line, true),
       ...(cwd !== undefined && { cwd }),
       ...(timeoutMs !== undefined && { timeoutMs }),
@@ -141,6 +144,13 @@ export class Restic {
   ): Promise<void> {
     await this.run(['--no-lock', 'ls', `--recursive=${isRecursive}`, snapshot, ...paths], {
       onMessage: each => each.message_type === 'node' && onNode(nodeShape.parse(each)),
+    });
+  }
+
+  /** Like {@link list} with all that is below `path`. restic cannot be given a name that is not UTF-8, so this may list its whole folder. */
+  async listBelow(snapshot: string, path: string, onNode: (node: Node) => void): Promise<void> {
+    await this.list(snapshot, [exactPartOf(path)], true, node => {
+      if (`${node.path}/`.startsWith(`${path}/`)) onNode(node);
     });
   }
 
@@ -184,7 +194,11 @@ export class Restic {
   }
 
   #command(account: Account | undefined): Command {
-    const restic = [program, '--json', '--retry-lock=10m', ...this.#sftpOption()];
+    // A cache would be a second copy on the same disk. Small packs are cheap to rewrite, and to send to another machine.
+    const ifAutomatic = this.#repository.address.startsWith(`${automaticFolder}/`)
+      ? ['--no-cache', '--pack-size=4']
+      : [];
+    const restic = [program, '--json', '--retry-lock=10m', ...ifAutomatic, ...this.#sftpOption()];
     // Without this capability, restic does not see the trusted attributes, in which a file system such as Lustre keeps its own data.
     if (!account) return ['setpriv', '--bounding-set=-sys_admin', ...restic];
     // restic must read the repository and its password, and start ssh as root. The user lacks these capabilities, so she can neither
@@ -220,15 +234,14 @@ export function forgetSecrets(folder: string): void {
 
 export const isPartial = ({ tags }: Snapshot) => tags?.includes(partialTag) === true;
 
-export const hasInexactPattern = (path: string) => path.search(unwritable) >= 0;
+/** The path up to its first name that is not UTF-8. */
+export const exactPartOf = (path: string) => path.replace(/\/[^/]*\uFFFD.*/s, '');
 
-/** The well-formed sequences of UTF-8 beyond ASCII (RFC 3629, section 4), or else one byte. */
-const sequence =
-  /[\xC2-\xDF][\x80-\xBF]|(?:\xE0[\xA0-\xBF]|[\xE1-\xEC\xEE\xEF][\x80-\xBF]|\xED[\x80-\x9F])[\x80-\xBF]|(?:\xF0[\x90-\xBF]|[\xF1-\xF3][\x80-\xBF]|\xF4[\x80-\x8F])[\x80-\xBF]{2}|[\x80-\xFF]/g;
+export const hasInexactPattern = (path: string) => path.search(unwritable) >= 0;
 
 /** Decodes a path as restic does, with one U+FFFD for each invalid byte. @param raw has one character for each byte */
 export const decodedLikeRestic = (raw: string) =>
-  raw.replace(sequence, bytes => Buffer.from(bytes, 'latin1').toString());
+  raw.replace(utf8Sequence, bytes => Buffer.from(bytes, 'latin1').toString());
 
 /** The form in which a path from restic and one from a disk can be compared. Go and Node.js replace invalid bytes in different groups. */
 export const comparable = (path: string) => path.replace(/\uFFFD+/g, '\uFFFD');

@@ -58,12 +58,15 @@ export class RestorePlan implements Disposable {
     this.#overwrites = overwrites;
   }
 
-  /** Call this for each entry, parents first. @param isOnTheWay the entry is a folder above the path that is restored */
-  add(node: Node, isOnTheWay = false): void {
+  /**
+   * Call this for each entry, parents first. Returns true for a folder whose contents the plan will look at.
+   * @param isOnTheWay the entry is a folder above the path that is restored
+   */
+  add(node: Node, isOnTheWay = false): boolean {
     while (this.#levels.length > 1 && !node.path.startsWith(`${this.#levels.at(-1)?.path}/`))
       this.#levels.pop()?.live?.folder[Symbol.dispose]();
     const parent = this.#levels.at(-1);
-    if (!parent || parent.isSkipped) return;
+    if (!parent || parent.isSkipped) return false;
     let level: Omit<Level, 'path'> = { isSkipped: true };
     try {
       if (isOnTheWay || mayRead(node, this.#account)) level = this.#compare(node, parent, isOnTheWay);
@@ -73,9 +76,10 @@ export class RestorePlan implements Disposable {
       this.denied.push(node.path);
     }
     if (!level.isSkipped) this.noteOwner(node);
-    if (node.type !== 'dir') return;
+    if (node.type !== 'dir') return false;
     this.#levels.push({ path: node.path, ...level });
     if (level.isSkipped) this.skipped.push(node.path);
+    return !level.isSkipped;
   }
 
   noteOwner({ path, uid, gid }: Node): void {

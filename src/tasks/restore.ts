@@ -1,16 +1,26 @@
 // Restores files: pins one backup, lets restic write what is missing into a new folder with the owner's rights, and moves that into place.
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { bytesOf, rawOf } from '../host/raw-paths.ts';
+import { bytesOf, unescapedPath } from '../host/raw-paths.ts';
 import type { RestoreResult } from '../model/backup.ts';
 import { homesFolder, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
 import type { Account, InputOf } from '../model/tasks.ts';
+import { sizeText } from '../model/text.ts';
 import { type Found, lookUp, topIn, visibleTo } from './catalogue.ts';
 import { ensureParents } from './create-folders.ts';
 import { Folder, namesIn } from './folder.ts';
+import { type LeftOut, leftOutOf } from './left-out.ts';
 import { Merge, Tally } from './merge.ts';
 import { type Pin, Pins } from './pins.ts';
-import { coarsened, comparable, isPartial, type Node, Restic, type Snapshot } from './restic.ts';
+import {
+  coarsened,
+  comparable,
+  decodedLikeRestic,
+  isPartial,
+  type Node,
+  Restic,
+  type Snapshot,
+} from './restic.ts';
 import { RestorePlan } from './restore-plan.ts';
 import { unfitIn } from './vet.ts';
 import { codeOf, discard, stagedAs, stagingFor, topOf, type Work } from './work.ts';
@@ -20,14 +30,17 @@ type Input = InputOf<'restore'>;
 /** The folders whose entries are restored one at a time, so that a repeated restore of everything continues where it was. */
 const containers = [sharedFolder, homesFolder, projectsFolder, volumesFolder];
 
+const cachesNamedMax = 10;
+
 interface Run {
   readonly input: Input;
   readonly work: Work;
   readonly restic: Restic;
   readonly snapshot: Snapshot;
+  readonly leftOut: LeftOut;
   /** The top of the shared folders on this machine. */
   readonly top: string;
-  readonly result: { -readonly [Key in keyof RestoreResult]: RestoreResult[Key] };
+  readonly result: { -readonly [Key in keyof RestoreResult]-?: NonNullable<RestoreResult[Key]> };
   /** What restic could not fetch. */
   readonly failures: string[];
 }
@@ -50,6 +63,7 @@ export async function restore(input: Input, work: Work): Promise<RestoreResult> 
   const { snapshot, found } = chosen;
   if (!input.dryRun) pins.set(key, { sinceMs, snapshot: snapshot.id });
   const { short_id: backup, time: atMs } = snapshot;
+  const leftOut = await leftOutOf(restic, snapshot);
   const result = {
     backup,
     atMs,
@@ -60,8 +74,10 @@ export async function restore(input: Input, work: Work): Promise<RestoreResult> 
     kept: 0,
     blocked: [],
     denied: 0,
+    caches: [],
+    fileBytesMax: found.node.type === 'dir' ? (leftOut.fileBytesMax ?? 0) : 0,
   };
-  const run: Run = { input, work, restic, snapshot, top, result, failures: [] };
+  const run: Run = { input, work, restic, snapshot, leftOut, top, result, failures: [] };
   await restoreBelow(run, input.path, found);
   if (run.failures.length > 0)
     throw new Error(
@@ -93,13 +109,26 @@ async function choose(restic: Restic, input: Input, pin: Pin | undefined) {
     input.backup === ''
       ? visible.filter(each => isUsual(each) || rankOf(each) === 0).sort((a, b) => rankOf(a) - rankOf(b))
       : visible.filter(({ short_id, id }) => [short_id, id].includes(input.backup));
-  if (candidates.length === 0) return 'there is no such backup: run "clusterctl backup list"';
+  const [newest] = candidates;
+  if (!newest) return 'there is no such backup: run "clusterctl backup list"';
   for (const snapshot of candidates) {
     const isOld = topIn(snapshot) === '' && input.path === sharedFolder;
     const found = await lookUp(restic, snapshot, isOld ? homesFolder : input.path, input.account);
     if (found) return { snapshot, found: isOld ? { ...found, names: [basename(homesFolder)] } : found };
   }
-  return `${input.backup === '' ? 'no complete backup has' : 'the backup does not have'} this path, or you could not read it then`;
+  const lacking = `${input.backup === '' ? 'no complete backup has' : 'the backup does not have'} this path`;
+  return `${lacking}, ${await whyAbsent(restic, newest, input)}`;
+}
+
+async function whyAbsent(restic: Restic, snapshot: Snapshot, { path, account }: Input): Promise<string> {
+  const { caches, fileBytesMax } = await leftOutOf(restic, snapshot);
+  const cache = caches.find(each => `${path}/`.startsWith(`${each}/`));
+  // Only somebody who could list its folder may learn that it was there.
+  if (cache !== undefined && (await lookUp(restic, snapshot, dirname(cache), account)))
+    return `because ${cache} is a cache: it has a CACHEDIR.TAG`;
+  const usual = 'or you could not read it then';
+  if (fileBytesMax === undefined) return usual;
+  return `${usual}. The backup had no room for files larger than ${sizeText(fileBytesMax)}`;
 }
 
 async function restoreBelow(run: Run, path: string, found: Found): Promise<void> {
@@ -134,7 +163,7 @@ function openLive(
 ): Folder | undefined {
   using shared = Folder.open(top, account);
   try {
-    return shared.descend(namesIn(rawOf(into.slice(sharedFolder.length))), (parent, name) => {
+    return shared.descend(namesIn(unescapedPath(into.slice(sharedFolder.length))), (parent, name) => {
       if (!creates || parent.entry(name)) return;
       // A folder that root creates must not shut the owner out.
       const { uid, gid } = parent.stats;
@@ -158,13 +187,22 @@ async function restoreArea(run: Run, path: string, { node, parents }: Found): Pr
     existsSync(`/etc/skel/${basename(each.path)}`);
   const overwrites = (each: Node) => input.overwrite || (each.type !== 'dir' && isSkeleton(each));
   work.progress('looking for missing files');
-  using plan = new RestorePlan(from, openLive(run, into, input.account, false), input.account, overwrites);
+  const listedFrom = decodedLikeRestic(unescapedPath(from));
+  using plan = new RestorePlan(
+    listedFrom,
+    openLive(run, into, input.account, false),
+    input.account,
+    overwrites,
+  );
   for (const parent of parents)
-    if (parent.path.startsWith(`${from}/`)) plan.add(parent, true);
+    if (parent.path.startsWith(`${listedFrom}/`)) plan.add(parent, true);
     else if (parent.path.startsWith(`${root}/`)) plan.noteOwner(parent);
-  await restic.list(snapshot.id, [node.path], true, each => {
-    if (`${each.path}/`.startsWith(`${node.path}/`)) plan.add(each);
+  const cachesIn = Map.groupBy(run.leftOut.caches, each => dirname(each));
+  const caches: string[] = [];
+  await restic.listBelow(snapshot.id, node.path, each => {
+    if (plan.add(each)) caches.push(...(cachesIn.get(each.path) ?? []));
   });
+  result.caches.push(...caches.slice(0, cachesNamedMax - result.caches.length));
   result.kept += plan.kept;
   result.denied += plan.denied.length;
   result.blocked.push(...plan.blocked.map(livePath));
@@ -198,7 +236,10 @@ async function restoreArea(run: Run, path: string, { node, parents }: Found): Pr
     run.failures.push(...new Set([...failed.map(comparable), ...incomplete]));
     if (closed.some(each => comparable(node.path).startsWith(`${each}/`))) return;
     const withheld = [...plan.denied, ...plan.skipped, ...failed, ...closed, ...incomplete];
-    using staged = fetched.descend(namesIn(rawOf(from.slice(root.length))));
+    const way = unescapedPath(from.slice(root.length));
+    // The backup may have only a name that looks the same.
+    if (!existsSync(bytesOf(files + way))) return;
+    using staged = fetched.descend(namesIn(way));
     moveIntoPlace(run, path, staged, { account, withheld, total: plan.files });
   } finally {
     discard(staging);
@@ -216,7 +257,12 @@ function moveIntoPlace(
   const { area, base, into, livePath } = placesOf(run, path);
   if (input.to === '' && !account) ensureParents(run.top, area);
   const unwanted = new Set(withheld.map(each => comparable(livePath(each))));
-  const isOnTheWay = (raw: string) => rawOf(path).startsWith(`${raw}/`);
+  const wanted = unescapedPath(path);
+  const isOnTheWay = (raw: string) => wanted.startsWith(`${raw}/`);
+  // A name that comes from restic's listing has lost its bytes.
+  const isWanted = (raw: string) =>
+    `${raw}/`.startsWith(`${wanted}/`) ||
+    (path.includes('\uFFFD') && `${decodedLikeRestic(raw)}/`.startsWith(`${path}/`));
   const tally = new Tally();
   using live = openLive(run, into, account, true);
   const merge = new Merge(
@@ -225,14 +271,17 @@ function moveIntoPlace(
       ignoresSkeleton: input.isNewCluster,
       // A pattern can match more than was wanted.
       isWithheld: raw =>
-        !(isOnTheWay(raw) || `${raw}/`.startsWith(`${rawOf(path)}/`)) ||
-        unwanted.has(comparable(bytesOf(raw).toString())),
+        !(isOnTheWay(raw) || isWanted(raw)) || unwanted.has(comparable(bytesOf(raw).toString())),
       isOnTheWay,
+      // The plan has counted the others.
+      onDropped(raw) {
+        if (decodedLikeRestic(raw).includes('\uFFFD')) result.kept += 1;
+      },
       onProgress: each => work.progress(`moved ${each.files} of ${total} files into place`),
     },
     tally,
   );
-  if (live) merge.folder(staged, live, rawOf(base));
+  if (live) merge.folder(staged, live, unescapedPath(base));
   result.files += tally.files;
   result.bytes += tally.bytes;
   result.denied += tally.denied;

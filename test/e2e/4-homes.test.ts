@@ -227,7 +227,7 @@ step('quotas limit a home and a project, each by itself', async () => {
 step('users restore deleted files of a home and of a project from the backup', async () => {
   await atHome(b, fillHome);
   // This also makes the first backup.
-  await asRoot(a, 'clusterctl backup set /mnt/backup/lab');
+  await asRoot(a, 'clusterctl backup set /mnt/backup/lab --yes');
   const before = await homeListing(b);
   await atHome(b, 'rm -f thesis.tex data/*; clusterctl backup restore .');
   assert.equal(await homeListing(c), before);

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import * as fc from 'fast-check';
+import { escapedPath } from '../../src/host/raw-paths.ts';
 import { pendingSuffix } from '../../src/model/tasks.ts';
 import { makeLongPath } from '../harness/cluster/people.ts';
 import { must } from '../harness/command.ts';
@@ -173,6 +174,114 @@ test('files that are mostly holes or hard links are left out and named, and all 
     ['many1', 'many2', 'many3', 'x?y'].map(name => `${home}/${name}`),
   );
   assert.deepEqual(bench.restic('ls', 'latest', home).match(/(?<=ada\/).*/g), ['small', 'x y']);
+});
+
+test('a file that is replaced by one of the same size and time is saved, also if an earlier release has missed that', async () => {
+  using bench = new Bench();
+  const replace = (text: string) => atHome(bench, `echo ${text} >new; touch -d 2020-01-01 new; mv new f`);
+  const saved = () => bench.restic('dump', 'latest', `${home}/f`);
+  const top = `${bench.folder}/tasks/backup/top`;
+  for (const text of ['one', 'two']) {
+    replace(text);
+    bench.shell(`mkdir -p ${top}/{cluster,accounting,kubernetes}; cd ${top}; echo {} >cluster.json
+unshare --mount sh -c 'mount --bind ${bench.top} cluster; restic backup -q --no-cache --ignore-inode --host lab *'`);
+  }
+  assert.equal(saved(), 'one\n');
+  await bench.backUp();
+  assert.equal(saved(), 'two\n');
+  replace('six');
+  await bench.backUp();
+  assert.equal(saved(), 'six\n');
+  atHome(bench, 'echo ten >f; touch -d 2020-01-01 f');
+  await bench.backUp();
+  assert.equal(saved(), 'ten\n');
+  await bench.backUp();
+  assert.equal(JSON.parse(bench.restic('snapshots', '--json', 'latest'))[0].summary.files_unmodified, 1);
+});
+
+test('a name that is not UTF-8 is restored, and one that looks the same is left alone', async () => {
+  using bench = new Bench();
+  const names = "$'caf\\xe9' $'caf\\xe8' $'\\xe4/sub/f' $'\\xf6/sub/f'";
+  atHome(bench, `mkdir -p {$'\\xe4',$'\\xf6'}/sub; n=0; for f in ${names}; do echo $((++n)) >$f; done`);
+  await bench.backUp();
+  const restore = async (raw: string, more = {}) => {
+    const { result, text } = await bench.restore(ada, { path: escapedPath(`${home}/${raw}`), ...more });
+    return result ? [result.files, result.kept] : text;
+  };
+  const contents = (files = names) =>
+    bench.shell(`cd home/ada; for f in ${files}; do cat $f || echo -; done`).replaceAll('\n', '');
+  assert.deepEqual(await restore('caf\xe9'), [0, 1]);
+  bench.shell('rm -r home/ada/*');
+  assert.deepEqual(
+    [await restore('caf\xe9'), await restore('\xe4/sub/f')],
+    [
+      [1, 0],
+      [3, 0],
+    ],
+  );
+  assert.equal(contents(), '1-3-');
+  await restore('\xf6');
+  atHome(bench, `for f in ${names}; do echo x >$f; done`);
+  await restore('caf\xe8', { overwrite: true });
+  assert.equal(contents(), 'x2xx');
+  await restore('\xf6/sub/f', { to: escapedPath(`${home}/\xfc`) });
+  assert.equal(contents("$'\\xfc/f'"), '4');
+  assert.deepEqual(
+    [await restore('caf\xe7'), await restore('\xff/sub/f', { to: `${home}/old` })],
+    [
+      [0, 0],
+      [0, 0],
+    ],
+  );
+});
+
+test('caches are left out, and a restore names those that its user could see', async () => {
+  using bench = new Bench();
+  const tag = (...folders: readonly string[]) =>
+    `for f in ${folders.join(' ')}; do mkdir -p $f; echo 'Signature: 8a477f597d28d172789f06886806bc55' >$f/CACHEDIR.TAG; touch $f/file; done`;
+  atHome(bench, `${tag('.', '.cache/uv', '.cache/uv/inner')}; mkdir other; touch other/{CACHEDIR.TAG,file}`);
+  bench.shell(
+    `install -d -g 20002 -m 2770 projects/p; cd projects/p; mkdir -m 700 closed; ${tag('closed/secret', 'venv')}`,
+  );
+  await bench.backUp();
+  assert.deepEqual(bench.restic('ls', 'latest').match(/(?<=^\/cluster\/).*file$/gm), [
+    'home/ada/file',
+    'home/ada/other/file',
+  ]);
+  assert.deepEqual((await bench.restore(ada, { path: home })).result?.caches, [`${home}/.cache/uv`]);
+  assert.match((await bench.restore(ada, { path: `${home}/.cache/uv/file` })).text, /\.cache\/uv is a cache/);
+  const project = '/cluster/projects/p';
+  assert.deepEqual((await bench.restore(bob, { path: project })).result?.caches, [`${project}/venv`]);
+  assert.doesNotMatch((await bench.restore(bob, { path: `${project}/closed/secret` })).text, /cache/);
+});
+
+test('a bounded backup leaves out the largest files and says so, and its oldest snapshots make room', async () => {
+  using bench = new Bench();
+  const bound = { bytesMax: 10 * 2 ** 20, keptFreeBytes: 0 };
+  atHome(bench, 'echo thesis >small; head -c 7M /dev/urandom >large; head -c 20M /dev/urandom >huge');
+  const backups = [];
+  for (let night = 0; night < 4; night++) {
+    atHome(bench, 'head -c 3M /dev/urandom >changing');
+    const { result, text } = await bench.backUp(undefined, bound);
+    assert.partialDeepStrictEqual(result?.cutoff, { files: 2, bytes: 27 * 2 ** 20 }, text);
+    backups.unshift(result?.backup);
+    assert.equal((await bench.prune(bound)).state, 'done');
+    assert.ok(Number(bench.shell('du -sB1 ../repository | cut -f1')) <= bound.bytesMax);
+  }
+  const listed = async () => (await bench.run('list', bench.reader())).result?.map(({ id }) => id) ?? [];
+  const kept = await listed();
+  // The folders of the repository take up to a MiB.
+  assert.ok([2, 3].includes(kept.length));
+  assert.deepEqual(kept, backups.slice(0, kept.length));
+  bench.shell('rm home/ada/*');
+  assert.match(
+    (await bench.restore(ada, { path: `${home}/large` })).text,
+    /no room for files larger than 6\.\d MiB/,
+  );
+  const { result } = await bench.restore(ada, { path: home });
+  assert.ok(result?.files === 2 && Number(result.fileBytesMax) > 0);
+  assert.match((await bench.backUp(undefined, { bytesMax: 0, keptFreeBytes: 2 ** 52 })).text, /has no room/);
+  assert.deepEqual(await listed(), backups.slice(0, 1));
 });
 
 test("a member restores a project with its group, but not a colleague's private files", async () => {

@@ -144,6 +144,7 @@ export const runBy = {
     'Read the files from one disk',
     'mount /dev/sdb /mnt',
   ],
+  'faults/home/automatic-backup.test.ts': ['The automatic backup'],
   'faults/home/backup.test.ts': ['Restore a lost cluster'],
   'faults/gpu/drivers.test.ts': ['clusterctl gpu enable'],
   'faults/k3s/shares.test.ts': ['Divide machines between jobs and pods'],

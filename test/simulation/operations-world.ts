@@ -209,6 +209,8 @@ export class OperationsWorld {
       stateBackup: async () => '',
       trustedMs: async () => admin().agent.wallMs,
       startBackup: async () => {},
+      catchUp: async () => true,
+      nowMs: () => admin().agent.view().nowMs,
     });
     const home = (model: Controller): Controller =>
       this.storage === 'replicated'

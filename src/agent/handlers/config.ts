@@ -107,7 +107,9 @@ function refuseWhileHeld(
   // A move can be turned back or redirected while it runs.
   if (next.home && next.home.storage !== home.storage && !homeSettingsIn(agent.state).move)
     refuseConflict({ agent }, { kind: 'move-storage', node: '' });
-  if (next.backup && next.backup.repository !== backup.repository) refuseConflict({ agent }, 'repository');
+  const { repository = backup.repository, automatic = true } = next.backup ?? backup;
+  if (repository !== backup.repository || automatic !== backup.automatic)
+    refuseConflict({ agent }, 'repository');
 }
 
 /** Lets each controller validate its section. Changes nothing. */

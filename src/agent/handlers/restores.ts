@@ -107,7 +107,8 @@ export const getRestoreStatus: Handler<'GetRestoreStatus'> = async (admin, { cre
   const member =
     view.nodes.find(({ id }) => latest?.kind === 'restore-files' && id === latest.node) ?? runnerOf(admin);
   const { state, text, result } = await askMember(admin, member, 'backup.restoreStatus', { version: 0, uid });
-  return { state, text, ...result };
+  const { caches = [], fileBytesMax = 0, ...counts } = result ?? {};
+  return { state, text, ...counts, caches, fileBytesMax };
 };
 
 export const restoreCluster: Handler<'RestoreCluster'> = async (

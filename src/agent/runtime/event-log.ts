@@ -69,6 +69,8 @@ export const events = {
   'backup.checked': ['info', 'The backups were read back.'],
   'backup.check-failed': ['error', 'Reading the backups back failed; the message gives the reason.'],
   'backup.done': ['info', 'The shared folders and the cluster state were backed up.'],
+  'backup.password-fetched': ['info', 'An administrator has the password of the backups.'],
+  'backup.placed': ['info', 'The automatic backup has begun on a machine, or has moved there.'],
   'backup.failed': ['error', 'A backup failed; the message gives the reason.'],
   'service.assigned': ['info', 'The leader assigned a service role to a machine.'],
   'service.ready': ['info', 'A service role is ready.'],

@@ -29,6 +29,7 @@ const others = [
   '/etc/slurm/slurmdbd.conf',
   '/etc/slurm/clusteros-*',
   '/srv/clusteros/*',
+  '/srv/clusteros-backup',
   '/etc/systemd/system/cluster.mount',
   '/etc/systemd/system/remote-fs.target.wants/cluster.mount',
   '/etc/systemd/system/cluster?x2ddata-*',

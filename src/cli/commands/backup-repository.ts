@@ -30,11 +30,14 @@ export const withRepositoryFlags = (verb: Verb) =>
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false);
 
+/** Whether the argument of `backup set` is not one of its two words. */
+export const isRepository = (place: string) => !['auto', 'none', ''].includes(place);
+
 /** Resolves with the exit code, and with the operation that makes the first backup; 0 if there is none. */
 export async function setRepository(
   session: Session,
   flags: RepositoryFlags,
-  repository: string,
+  place: string,
   forRestore: boolean,
 ) {
   const read = async (file: string | undefined) =>
@@ -49,7 +52,8 @@ export async function setRepository(
     sshKey: await read(flags.sshKey),
   };
   const request = {
-    repository,
+    repository: isRepository(place) ? place : '',
+    automatic: place === 'auto',
     forRestore,
     ...Object.fromEntries(Object.entries(given).filter(([, each]) => each !== undefined)),
   };

@@ -1,11 +1,12 @@
 // `clusterctl backup restore`: brings back a file, a user's home folder, the settings, or a whole cluster.
 
-import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
+import { shownPath } from '../../host/raw-paths.ts';
 import { homesFolder, sharedFolder } from '../../model/folders.ts';
 import { ageText, countText, sizeText } from '../../model/text.ts';
 import { credentialFor } from '../credential.ts';
-import { usageError } from '../exit.ts';
+import { exactPath } from '../exact-path.ts';
+import { CliError, exitCode, usageError } from '../exit.ts';
 import { planLines } from '../file-plan.ts';
 import { readInput } from '../files.ts';
 import { followOperation } from '../follow.ts';
@@ -96,7 +97,7 @@ async function restore(session: Session, flags: Flags, given: string | undefined
       );
     if (backup && !backup.isOwn) return await restoreCluster(session, flags, backup);
   }
-  const path = given ? resolve(given) : user ? await homeOf(session, user) : sharedFolder;
+  const path = given ? exactPath(given) : user ? await homeOf(session, user) : sharedFolder;
   // The files come from the very backup that the question names.
   const backup = overwrite && !dryRun && !yes ? await confirmOverwrite(session, flags, path) : flags.backup;
   await restoreFiles(session, { ...flags, ...(backup && { backup }) }, path);
@@ -105,7 +106,7 @@ async function restore(session: Session, flags: Flags, given: string | undefined
 /** Runs a restore or its dry run to the end. */
 async function resultOf(session: Session, { backup = '', to, overwrite, dryRun }: Flags, path: string) {
   const { client, shell } = session;
-  const request = { path, to: to === undefined ? '' : resolve(to), backup, overwrite, dryRun };
+  const request = { path, to: to === undefined ? '' : exactPath(to), backup, overwrite, dryRun };
   const { operation } = await client.restoreFiles({
     ...request,
     credential: await credentialFor(session, request),
@@ -114,7 +115,7 @@ async function resultOf(session: Session, { backup = '', to, overwrite, dryRun }
   await followOperation(session, operation, { live: () => status().then(progressIn) });
   const { state: _state, text: _text, ...result } = await status();
   const { files, bytes, roomBytes } = result;
-  const target = request.to || path;
+  const target = shownPath(request.to || path);
   const places = [{ member: '', path: target, effect: 'restore', files, bytes, isComplete: true } as const];
   return {
     result,
@@ -149,7 +150,7 @@ async function restoreFiles(session: Session, flags: Flags, path: string): Promi
   const { shell } = session;
   const { backup = '', dryRun } = flags;
   const { result, target, source, plan } = await resultOf(session, flags, path);
-  const { files, bytes, kept, denied, blocked } = result;
+  const { files, bytes, kept, denied, blocked, caches, fileBytesMax } = result;
   const what =
     files === 0
       ? 'nothing'
@@ -167,11 +168,17 @@ async function restoreFiles(session: Session, flags: Flags, path: string): Promi
     );
   if (denied > 0)
     note(shell, `Left out ${denied} that you may not read or put back. An administrator can restore them.`);
-  if (files === 0 && backup === '')
+  for (const folder of caches)
+    note(shell, `The backup does not have ${folder}, because a CACHEDIR.TAG marks it as a cache.`);
+  if (fileBytesMax > 0)
+    note(shell, `The backup had no room for files larger than ${sizeText(fileBytesMax)}.`);
+  if (files > 0) return;
+  if (backup === '')
     note(
       shell,
       'If a file was deleted before this backup, restore it by its own name, or choose an older backup with --backup.',
     );
+  if (!dryRun) throw new CliError(exitCode.failed, 'nothing was restored');
 }
 
 const progressIn = ({ state, text }: { readonly state: string; readonly text: string }) =>

@@ -1,10 +1,11 @@
 // `clusterctl backup`: the nightly backups, and files with the cluster state.
 
-import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import type { FileVersion__Output } from '../../api/gen/clusteros/v1/FileVersion.ts';
+import { shownPath } from '../../host/raw-paths.ts';
 import { ageText, sizeText } from '../../model/text.ts';
 import { credentialFor } from '../credential.ts';
+import { exactPath } from '../exact-path.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { writeNewFile } from '../files.ts';
 import { followOperation } from '../follow.ts';
@@ -14,13 +15,20 @@ import { detailFormats, formats, print, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import type { RepositoryFlags } from './backup-repository.ts';
-import { backupsOf, setRepository, whileReading, withRepositoryFlags } from './backup-repository.ts';
+import {
+  backupsOf,
+  isRepository,
+  setRepository,
+  whileReading,
+  withRepositoryFlags,
+} from './backup-repository.ts';
 import { addRestore } from './backup-restore.ts';
 
 const examples = `Examples:
   clusterctl backup set /mnt/usb/backup                    # a disk of this machine
   clusterctl backup set sftp:lab@nas:backup --ssh-key key  # any SSH server
   clusterctl backup set s3:s3.example.org/lab --env-file s3.env
+  clusterctl backup set none                               # no backup, not even the automatic one
   clusterctl backup versions thesis.tex
   clusterctl backup restore thesis.tex
 `;
@@ -34,7 +42,10 @@ export function addBackup(program: Verb): void {
   withRepositoryFlags(
     verb('set', 'Choose the repository, and make the first backup. Creates a password if there is none.'),
   )
-    .argument('<REPOSITORY>', 'a restic repository, or none')
+    .argument(
+      '<REPOSITORY>',
+      'a restic repository, auto for a limited backup on one of the machines, or none',
+    )
     .option('--at <HH:MM>', 'when to start (default: 02:00)')
     .run(set);
   verb('now', 'Make a backup now.').run(async session =>
@@ -79,19 +90,17 @@ export function addBackup(program: Verb): void {
 }
 
 async function set(session: Session, flags: RepositoryFlags, repository: string): Promise<number> {
-  const { code, operation } = await setRepository(
-    session,
-    flags,
-    repository === 'none' ? '' : repository,
-    false,
-  );
-  if (flags.dryRun || repository === 'none') return code;
-  note(
-    session.shell,
-    'Run "clusterctl backup password", and keep a copy outside the cluster. Without it, nobody can read the backups.',
-  );
+  const { code, operation } = await setRepository(session, flags, repository, false);
+  if (flags.dryRun || ['none', ''].includes(repository)) return code;
+  if (isRepository(repository) && flags.passwordFile === undefined) await showPassword(session);
   await followBackup(session, operation || (await session.client.startBackup()).operation);
   return exitCode.done;
+}
+
+async function showPassword({ client, shell }: Session): Promise<void> {
+  const { password } = await client.getPassword({ isUnattended: !shell.stdout.isTTY });
+  shell.stdout.write(`The password of the backups is ${plain(password)}\n`);
+  note(shell, 'Keep a copy of it outside the cluster. Without it, nobody can read the backups.');
 }
 
 async function followSteps(session: Session, operation: number): Promise<void> {
@@ -111,10 +120,10 @@ async function followBackup(session: Session, operation: number): Promise<void> 
 }
 
 async function versions(session: Session, _flags: object, given: string): Promise<void> {
-  const path = resolve(given);
+  const path = exactPath(given);
   const credential = await credentialFor(session, { versionsOf: path });
   const found = (await whileReading(session, session.client.listVersions({ path, credential }))).versions;
-  if (found.length === 0) throw new CliError(exitCode.notFound, `no backup has ${plain(path)}`);
+  if (found.length === 0) throw new CliError(exitCode.notFound, `no backup has ${plain(shownPath(path))}`);
   const timeText = (atMs: number) => new Date(atMs).toLocaleString('sv');
   const columns: Noun<FileVersion__Output>['columns'] = [
     { title: 'BACKUP', cell: ({ backup }) => backup },

@@ -1,63 +1,78 @@
 // The backup controller: one member saves the shared folders and the cluster state with restic every night.
 
-import { randomBytes } from 'node:crypto';
 import { Backoff } from '../../host/backoff.ts';
 import { sizeOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { endTasks } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import {
+  automaticFolder,
+  automaticSecret,
+  holderIn,
+  isAutomatic,
   privateRestic,
-  recordOf,
   runnerIn,
-  secretKeys,
-  secretOf,
   service,
-  settingsFrom,
   settingsIn,
-  standingFailure,
 } from '../../model/backup.ts';
+import { isHolderLost } from '../../model/backup-place.ts';
 import { isHere } from '../../model/drains.ts';
 import { oneLine } from '../../model/one-line.ts';
-import { newProblem, problemText } from '../../model/problems/catalogue.ts';
+import { newProblem, type Problem } from '../../model/problems/catalogue.ts';
 import { withProblems } from '../../model/report.ts';
-import type { ClusterView } from '../../model/view.ts';
-import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
+import { automaticRequests, hasRepository, sweeperGroup } from './automatic.ts';
 import { restoreRequests } from './restores.ts';
 import { Runner, type RunnerParts } from './runner.ts';
-import { isDue, summaryOf } from './schedule.ts';
-import { targetProblem } from './target.ts';
+import { isBackupDue, summaryOf } from './schedule.ts';
+import { settingsValidator } from './settings-check.ts';
+import { isOnSystemDisk } from './target.ts';
 
-type Parts = RunnerParts & Pick<Context, 'view' | 'startBackup'>;
+type Parts = RunnerParts & Pick<Context, 'view' | 'startBackup' | 'catchUp'>;
 
 const isRunning = ({ operations }: ClusterView, ...kinds: readonly string[]) =>
   operations.some(({ kind, outcome }) => outcome === 'running' && kinds.includes(kind));
 
+/** The member that starts the backups, and reports on them. */
+function starterIn(view: ClusterView): ViewNode | undefined {
+  if (settingsIn(view).repository === '' && !isAutomatic(view)) return undefined;
+  return runnerIn(view) ?? view.nodes.find(isHere);
+}
+
+/** Why no backup can start; undefined if one can. */
+function obstacleIn(view: ClusterView, isDue: boolean): Problem | undefined {
+  if (isAutomatic(view) && isHolderLost(view)) {
+    const hasRestic = view.nodes.some(({ capabilities }) => capabilities.includes('restic'));
+    return isDue && !hasRestic ? newProblem('backup-impossible') : undefined;
+  }
+  if (runnerIn(view)) return undefined;
+  const member = isAutomatic(view) ? holderIn(view)?.name : settingsIn(view).member;
+  return member ? newProblem('backup-offline', { member }) : newProblem('backup-nowhere');
+}
+
 function nightlyGroup(parts: Parts): RoleGroup {
   const starts = new Backoff(30_000, 3_600_000);
+  let watchedSinceMs: number | undefined;
   return {
     name: 'nightly',
     async pass(host, view) {
-      const settings = settingsIn(view);
-      const runner = runnerIn(view);
-      if (settings.repository === '' || (runner ?? view.nodes.find(isHere))?.id !== view.self.id) return [];
-      const times = {
-        doneAtMs: recordOf(view, 'done')?.atMs,
-        failedAtMs: standingFailure(view, 'failed', 'done')?.atMs,
-      };
+      watchedSinceMs = isAutomatic(view) ? (watchedSinceMs ?? view.nowMs) : undefined;
+      if (starterIn(view)?.id !== view.self.id) return [];
+      const isHolder = isAutomatic(view) && holderIn(view)?.id === view.self.id;
+      const isDue = isBackupDue(view, {
+        watchedMs: view.nowMs - (watchedSinceMs ?? view.nowMs),
+        isEmpty: isHolder && !(await hasRepository(host, view)),
+      });
+      const obstacle = obstacleIn(view, isDue);
       // A cluster that is being restored has only half of its files.
       const isWanted =
-        runner &&
-        !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage') &&
-        isDue(settings, times, view.wallMs);
+        isDue && !obstacle && !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage');
       const hasWrongClock = isWanted && (await parts.trustedMs(host)) === undefined;
       if (isWanted && !hasWrongClock && starts.tryNow(view.nowMs)) await parts.startBackup();
       const { problems, detail } = summaryOf(view);
-      const offline = settings.member
-        ? newProblem('backup-offline', { member: settings.member })
-        : newProblem('backup-nowhere');
       const report = {
         ...readyReport(service, 'nightly'),
         detail: oneLine(isRunning(view, 'backup') ? `${detail}; a backup is running` : detail),
@@ -65,7 +80,7 @@ function nightlyGroup(parts: Parts): RoleGroup {
       return [
         withProblems(
           report,
-          runner ? undefined : offline,
+          obstacle,
           ...problems,
           hasWrongClock ? newProblem('backup-clock', { member: view.self.name }) : undefined,
         ),
@@ -83,12 +98,20 @@ export function backupsController(parts: Parts) {
   };
   return {
     name: service,
-    settings: settingsValidator,
+    settings: settingsValidator(parts),
+    boundSecrets: [automaticSecret],
     capabilities: async host =>
       (await host.which('restic')) || (await sizeOf(host, privateRestic)) > 0 ? ['restic'] : [],
-    withdraw: host => endTasks(host).then(() => undefined),
+    async withdraw(host) {
+      await endTasks(host);
+      // Backups that have moved are gone by now. These may be all that is left of the files.
+      const hasBackups = (await host.listFolder(automaticFolder)).length > 0;
+      return hasBackups ? `the automatic backups stay in ${automaticFolder}` : undefined;
+    },
     requests: {
       ...restoreRequests(viewAt),
+      ...automaticRequests(parts.view),
+      'backup.isOnSystemDisk': (host, { path }) => isOnSystemDisk(host, path),
       'backup.save': async (host, request) => runner.save(host, await viewAt(host, request.version), request),
       'backup.check': async (host, request) =>
         runner.check(host, await viewAt(host, request.version), request),
@@ -97,52 +120,6 @@ export function backupsController(parts: Parts) {
       'backup.stop': async (host, request) => runner.stop(host, await viewAt(host, request.version), request),
       'backup.status': async (host, { version }) => runner.status(host, await viewAt(host, version)),
     },
-    roleGroups: [nightlyGroup(parts)],
+    roleGroups: [nightlyGroup(parts), sweeperGroup(parts)],
   } satisfies Controller;
 }
-
-export const settingsValidator: SettingsValidator = {
-  async validate(host, view, wanted, context) {
-    const before = settingsIn(view);
-    const after = settingsFrom(wanted);
-    if ('refused' in after) return after;
-    const { repository, at } = after;
-    const usual = repository === before.repository ? before.member : view.self.name;
-    const member = after.member || (repository.startsWith('/') ? usual : '');
-    const isNew = repository !== '' && repository !== before.repository && !context?.isRestored;
-    if (isNew && context?.storage === 'none')
-      return { refused: problemText('backup-not-shared'), path: ['repository'] };
-    const problem = isNew && member === view.self.name ? await targetProblem(host, repository) : undefined;
-    if (problem !== undefined) return { refused: problem, path: ['repository'] };
-    const hasRestic = view.nodes.some(({ capabilities }) => capabilities.includes('restic'));
-    if (isNew && !hasRestic && !context?.packages.includes('restic'))
-      return { refused: problemText('restic-missing'), path: ['repository'] };
-    const password = secretOf(view, 'password');
-    const createsPassword =
-      repository !== '' && password === '' && !context?.isRestored && after.password === undefined;
-    if (createsPassword) after.password = randomBytes(24).toString('base64url');
-    const storing = (key: string) =>
-      key === 'password' && createsPassword ? problemText('password-created') : `store the ${key}`;
-    const isMoved = repository !== before.repository || member !== before.member;
-    const given = secretKeys.filter(key => after[key] !== undefined && after[key] !== secretOf(view, key));
-    const place =
-      repository === ''
-        ? 'make no more backups'
-        : `back up to ${repository}${member && ` on ${member}`} every day at ${at}`;
-    return {
-      settings: {
-        repository,
-        member,
-        at,
-        sinceMs: isMoved ? Math.round(view.wallMs) : before.sinceMs,
-        restoredFrom: before.restoredFrom,
-      },
-      secrets: Object.fromEntries(given.map(key => [`${service}/${key}`, after[key] ?? ''])),
-      changes: [...(isMoved || at !== before.at ? [place] : []), ...given.map(storing)],
-      disruptions: [
-        ...(repository === '' && before.repository !== '' ? ['make no more backups'] : []),
-        ...(password !== '' && given.includes('password') ? [problemText('password-replaced')] : []),
-      ],
-    };
-  },
-};

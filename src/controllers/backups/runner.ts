@@ -8,11 +8,14 @@ import { Task } from '../../host/tasks.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';
 import {
   accountsInBackup,
+  isAutomatic,
   objectsInBackup,
+  passwordIn,
   type RecordKey,
   recordOf,
   secretOf,
   settingsIn,
+  sinceMsIn,
   type TaskStatus,
 } from '../../model/backup.ts';
 import {
@@ -25,7 +28,7 @@ import {
 } from '../../model/home.ts';
 import { oneLine } from '../../model/one-line.ts';
 import { runningOperations } from '../../model/operations.ts';
-import { problemText } from '../../model/problems/catalogue.ts';
+import { problemText, sentenceOf } from '../../model/problems/catalogue.ts';
 import type { RequestOf } from '../../model/requests.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { accountingMemberIn } from '../../model/slurm.ts';
@@ -33,10 +36,12 @@ import { type Repository, type Shared, snapshotTop } from '../../model/tasks.ts'
 import { sizeText } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import { checkFailure, isCheckDue } from './schedule.ts';
+import { Arrival } from './arrival.ts';
+import { automaticRepository, boundOn, clearRemains } from './automatic.ts';
+import { checkFailure, cutProblem, isCheckDue } from './schedule.ts';
 import { targetProblem } from './target.ts';
 
-export type RunnerParts = Pick<Context, 'record' | 'stateBackup' | 'counterparts' | 'trustedMs'>;
+export type RunnerParts = Pick<Context, 'record' | 'stateBackup' | 'counterparts' | 'trustedMs' | 'nowMs'>;
 
 /** A request to a member ends after 150 s. */
 const dumpTimeoutMs = 100_000;
@@ -53,8 +58,8 @@ const done: TaskStatus = { state: 'done', text: '' };
 
 /** @throws Error if the repository must not be used */
 export async function repositoryOf(host: Host, view: ClusterView): Promise<Repository> {
-  const { repository: address } = settingsIn(view);
-  const password = secretOf(view, 'password');
+  const address = isAutomatic(view) ? automaticRepository(view) : settingsIn(view).repository;
+  const password = passwordIn(view);
   const problem = await targetProblem(host, address);
   if (password === '') throw new Error(problemText('password-missing'));
   if (problem !== undefined) throw new Error(problem);
@@ -81,9 +86,11 @@ export const restoreTask = (host: Host, uid: number) => new Task(host, 'restore'
 
 export class Runner {
   readonly #parts: RunnerParts;
+  readonly #arrival: Arrival;
 
   constructor(parts: RunnerParts) {
     this.#parts = parts;
+    this.#arrival = new Arrival(parts);
   }
 
   async save(
@@ -91,11 +98,18 @@ export class Runner {
     view: ClusterView,
     { operation, creates }: RequestOf<'backup.save'>,
   ): Promise<TaskStatus> {
+    try {
+      const progress = isAutomatic(view) ? await this.#arrival.advance(host, view, operation) : undefined;
+      if (progress !== undefined) return { state: 'running', text: progress };
+    } catch (error) {
+      return await this.#record(view, operation, 'failed', oneLine(messageOf(error)));
+    }
     const task = new Task(host, 'backup');
     const noteFile = `${task.folder}/omitted`;
     const input = async () => {
       const repository = await repositoryOf(host, view);
       const source = sourceIn(view);
+      await clearRemains(host, view);
       const top = `${task.folder}/${snapshotTop}`;
       const lacking = await Promise.all([
         this.#fetchAccounts(host, view, top + accountsInBackup),
@@ -108,7 +122,9 @@ export class Runner {
       return {
         repository,
         cluster: view.clusterId,
-        creates,
+        // The automatic backup may have given its room to the shared folders.
+        creates: creates || isAutomatic(view),
+        bound: await boundOn(host, view),
         source,
         skipped,
         state: await this.#parts.stateBackup(),
@@ -124,7 +140,12 @@ export class Runner {
       `${JSON.stringify(first.slice(0, 120))}${more}, which would take too long to read (sparse, or nested too deeply)`;
     const omitted = [files, await textOrEmpty(host, noteFile)].filter(Boolean).join(', and ');
     const summary = `backup ${result.backup} has ${result.files} files (${sizeText(result.bytes)})`;
-    return await this.#record(view, operation, 'done', summary, oneLine(omitted));
+    const { cutoff } = result;
+    const lacking = {
+      omitted: oneLine(omitted),
+      ...(cutoff && { cutFiles: cutoff.files, cutBytes: cutoff.bytes, fileBytesMax: cutoff.fileBytesMax }),
+    };
+    return await this.#record(view, operation, 'done', summary, lacking);
   }
 
   async check(
@@ -157,6 +178,7 @@ export class Runner {
       cluster: view.clusterId,
       shared: sharedIn(view),
       nowMs: Math.round(nowMs),
+      bound: await boundOn(host, view),
       restoring: [...runningOperations(view, 'restore-files'), ...runningOperations(view, 'restore')].map(
         ({ token }) => token,
       ),
@@ -192,7 +214,9 @@ export class Runner {
       if (state === 'running') return { state, text };
     }
     const { text = '', omitted = '' } = recordOf(view, 'done')?.fields ?? {};
-    return { state: 'done', text: omitted === '' ? String(text) : `${text}, but lacks ${omitted}` };
+    const cut = cutProblem(view);
+    const summary = omitted === '' ? String(text) : `${text}, but lacks ${omitted}`;
+    return { state: 'done', text: cut ? `${summary}; ${sentenceOf(cut)}` : summary };
   }
 
   /** Resolves with what the backup will lack; empty if nothing. The files matter more than the history, so a failure stops nothing. */
@@ -238,11 +262,12 @@ export class Runner {
     operation: number,
     key: RecordKey,
     text: string,
-    omitted = '',
+    lacking: { readonly omitted: string } = { omitted: '' },
   ): Promise<TaskStatus> {
+    const { omitted } = lacking;
     const why = text || 'it was interrupted';
     const message = `operation ${operation}: ${why}${omitted && `, but lacks ${omitted}`}`;
-    const fields = { text: why, omitted, sinceMs: settingsIn(view).sinceMs };
+    const fields = { text: why, ...lacking, sinceMs: sinceMsIn(view) };
     if (!(await this.#parts.record([{ key, event: `backup.${key}`, message, fields }])))
       return { state: 'running', text: 'saving the result' };
     return { state: key.endsWith('failed') ? 'failed' : 'done', text: why };

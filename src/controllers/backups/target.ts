@@ -1,11 +1,31 @@
 // Checks a repository that is a folder of this machine.
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, firstUserId } from '../../host/limits.ts';
-import { plannedMountPoints, readMounts } from '../../host/mounts.ts';
+import { describeMount, plannedMountPoints, readMounts } from '../../host/mounts.ts';
 import { entriesAt, wayTo } from '../../host/owners.ts';
 import { tryRun } from '../../host/run-checked.ts';
 import { nobodyId } from '../../model/home.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
+
+/** The device that has `path`, or will have it, and the disks below that device. */
+async function disksOf(host: Host, path: string): Promise<readonly string[]> {
+  for (const folder of wayTo(path).toReversed()) {
+    const [source, number = ''] = await describeMount(host, folder, ['SOURCE', 'MAJ:MIN']);
+    if (source === undefined) continue;
+    const args = ['--inverse', '--noheadings', '--raw', '--output=MAJ:MIN', source];
+    const below = source.startsWith('/dev/')
+      ? await tryRun(host, 'lsblk', args, { timeoutMs: commandTimeoutMs })
+      : undefined;
+    return [number, ...(below?.match(/\d+:\d+/g) ?? [])];
+  }
+  return [];
+}
+
+/** Whether a folder is lost together with the system, also if it is on another partition or volume of that disk. */
+export async function isOnSystemDisk(host: Host, path: string): Promise<boolean> {
+  const system = await disksOf(host, '/');
+  return (await disksOf(host, path)).some(each => system.includes(each));
+}
 
 /** Says why the repository must not be used now; undefined if it may. */
 export async function targetProblem(host: Host, repository: string): Promise<string | undefined> {

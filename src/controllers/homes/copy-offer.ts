@@ -1,13 +1,15 @@
 // Tells the leader whether this member could take a copy of the shared folders, and how large that could be.
 
 import { isDeepStrictEqual } from 'node:util';
+import { backupBytes } from '../../host/automatic-backup.ts';
 import type { Host } from '../../host/host.ts';
 import { isSolidState, mountDisk } from '../../integrations/drbd/disk.ts';
 import { imageGibMax, spareGib } from '../../integrations/drbd/image.ts';
 import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
 import { hasOwnExports } from '../../integrations/nfs/server.ts';
+import { automaticFolder } from '../../model/backup.ts';
 import { isIpv4 } from '../../model/home.ts';
-import { placeOn } from '../../model/placement.ts';
+import { memberAt, placeOn, statusOf } from '../../model/placement.ts';
 import type { Problem } from '../../model/problems/catalogue.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { problemFrom } from '../../model/service-error.ts';
@@ -17,6 +19,7 @@ import { keptImages, type Replica, reusableImage } from './replica.ts';
 
 /** Looking for the kernel modules starts a unit, so it is done only this often, or when the answer may have changed. */
 const surveyIntervalMs = 600_000;
+const nearlyFullShare = 0.9;
 
 interface Survey {
   readonly atMs: number;
@@ -24,6 +27,7 @@ interface Survey {
   readonly inputs: readonly unknown[];
   readonly obstacle: Problem | undefined;
   readonly isSolidState: boolean | undefined;
+  readonly backupGib: number;
 }
 
 export class CopyOffer {
@@ -47,7 +51,11 @@ export class CopyOffer {
     const own = (await onDisk?.image.hasData()) ? onDisk?.image : await reusableImage(host, view, disk);
     const takenGib = (await own?.reservedGib()) ?? 0;
     const [kept] = await keptImages(host, view, disk);
-    const freeGib = twoDigitsOf(await spareGib(host, disk));
+    // The automatic backup gives way to a new copy and to files, but not to space that the volume only reserves in advance.
+    const { usedGib = 0 } = statusOf(memberAt(view, view.storage.volume?.server));
+    const needsAll = !own || usedGib >= nearlyFullShare * (view.storage.volume?.sizeGib ?? 0);
+    const backupGib = disk === '' && needsAll ? survey.backupGib : 0;
+    const freeGib = twoDigitsOf((await spareGib(host, disk)) + backupGib);
     return {
       disk,
       sizeGib,
@@ -59,7 +67,7 @@ export class CopyOffer {
 
   async #recentSurvey(host: Host, disk: string, nowMs: number): Promise<Survey> {
     const packagesVersion = await host.versionOf('/var/lib/dpkg/status');
-    const inputs = [disk, packagesVersion, await hasOwnExports(host)];
+    const inputs = [disk, packagesVersion, await hasOwnExports(host), await host.listFolder(automaticFolder)];
     const last = this.#survey;
     const isRecent = last !== undefined && nowMs - last.atMs < surveyIntervalMs;
     if (isRecent && isDeepStrictEqual(last.inputs, inputs)) return last;
@@ -68,6 +76,7 @@ export class CopyOffer {
       inputs,
       obstacle: await softwareObstacle(host),
       isSolidState: await isSolidState(host, disk),
+      backupGib: Math.floor((await backupBytes(host)) / 2 ** 30),
     };
     return this.#survey;
   }

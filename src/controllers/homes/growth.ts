@@ -1,4 +1,5 @@
 // Reserves the space for a copy, and lets the volume grow.
+import { backupBytes, deleteBackups } from '../../host/automatic-backup.ts';
 import type { Host } from '../../host/host.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { isComparing, isInSync } from '../../integrations/drbd/drbd.ts';
@@ -15,9 +16,13 @@ import type { Replica } from './replica.ts';
 export const hasRoom = async (host: Host, { disk }: Copy, gib: number) =>
   (await spareGib(host, disk)) + 1 >= gib;
 
-/** @throws ServiceError */
+/** The automatic backup gives way, if that is enough. It then begins again with what is left. @throws ServiceError */
 export async function needRoom(host: Host, copy: Copy, gib: number): Promise<void> {
-  if (!(await hasRoom(host, copy, gib))) throw new ServiceError(newProblem('copy-no-room', { gib }));
+  if (await hasRoom(host, copy, gib)) return;
+  const backupGib = copy.disk === '' ? (await backupBytes(host)) / 2 ** 30 : 0;
+  if (!(await hasRoom(host, copy, gib - backupGib)))
+    throw new ServiceError(newProblem('copy-no-room', { gib }));
+  await deleteBackups(host);
 }
 
 /** Growing would create an empty file in the place of a deleted one. @throws ServiceError */

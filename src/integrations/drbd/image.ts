@@ -34,11 +34,15 @@ export async function gibOf(host: Host, device: string | undefined): Promise<num
   return Math.floor((512 * Number(sectors)) / gib);
 }
 
-/** How many more GiB a copy may take on a disk. The system keeps a tenth of its own, at least 4 GiB, and at most half. */
+/** What the system keeps of its own disk: a tenth, at least 4 GiB, and at most half. */
+export const systemReserveOf = (diskBytes: number) =>
+  Math.min(diskBytes / 2, Math.max(diskBytes / 10, 4 * gib));
+
+/** How many more GiB a copy may take on a disk. */
 export async function spareGib(host: Host, disk: string): Promise<number> {
   const folder = (await host.sizeOf(folderOn(disk))) ? folderOn(disk) : dirname(copiesFolder);
   const { bytes = 0 } = (await host.sizeOf(folder)) ?? {};
-  const reserve = disk === '' ? Math.min(bytes / 2, Math.max(bytes / 10, 4 * gib)) : bytes / 100;
+  const reserve = disk === '' ? systemReserveOf(bytes) : bytes / 100;
   return Math.max(0, Math.floor((((await host.roomIn(folder)) ?? 0) - reserve) / gib));
 }
 

@@ -6,6 +6,18 @@ export const backup = {
   'backup-failed': { severity: 'warning', text: 'the backup failed: {cause}', subject: '' },
   'backup-unreadable': { severity: 'warning', text: 'reading the backup back failed: {cause}', subject: '' },
   'backup-omits': { severity: 'warning', text: 'the last backup lacks {what}', subject: '' },
+  'backup-cut': {
+    severity: 'notice',
+    text: 'it had no room for {files:#file} larger than {size} ({total} in all)',
+    fix: 'to save them too, run "clusterctl backup set" with a larger disk',
+    subject: '',
+  },
+  'backup-impossible': {
+    severity: 'warning',
+    text: 'no backup can be made, because no machine has restic',
+    fix: 'run "apt-get install clusteros-restic" on a machine, or "clusterctl backup set none"',
+    subject: '',
+  },
   'backup-old': {
     severity: 'warning',
     text: 'there has been no backup for {age}',
@@ -49,6 +61,12 @@ export const backup = {
     text: 'the password is missing',
     fix: 'run "clusterctl backup set" with --password-file',
   },
+  'password-unsaved': {
+    severity: 'notice',
+    text: 'only this cluster knows the password',
+    fix: 'run "clusterctl backup password", and keep a copy elsewhere',
+    subject: '',
+  },
   'password-created': {
     severity: 'notice',
     text: 'create a password',
@@ -64,6 +82,15 @@ export const backup = {
     severity: 'refusal',
     text: 'nothing is mounted at {path}, so the backups would go to another disk',
     fix: 'connect its disk, and run "mount {path}"',
+  },
+  'target-on-system-disk': {
+    severity: 'notice',
+    text: 'keep the backups on the system disk of {member}. They cannot protect against the loss of that disk or that machine, and they can fill it',
+  },
+  'target-automatic': {
+    severity: 'refusal',
+    text: 'what is in {path} is deleted when the room is needed',
+    fix: 'move it to another folder first',
   },
   'target-open': { severity: 'refusal', text: 'users can change {path}', fix: 'give it to root' },
   'restore-needs-storage': {

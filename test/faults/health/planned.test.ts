@@ -58,7 +58,7 @@ planned('a move of the controller', () => control('service move slurm'));
 planned('a new cluster key', () => control('key rotate --yes'));
 planned('a new munge key', () => control('service rotate-key slurm --yes'));
 planned('a comparison of the copies', () => control('home verify'));
-planned('a first backup', () => control('backup set /mnt/backup/lab'));
+planned('a first backup', () => control('backup set /mnt/backup/lab --yes'));
 planned('a drain of the file server', async () => {
   const { server } = await rolesIn(lab);
   assert.equal(server, b);

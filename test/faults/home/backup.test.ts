@@ -35,7 +35,10 @@ test('the first backup starts at once', async () => {
     'clusterctl user add bob --ssh-key /root/key.pub; clusterctl user set ada --shares 3 --group vision',
   );
   await ada(fillHome);
-  await exec(people.a, 'clusterctl backup set /mnt/backup/lab; clusterctl backup password >/root/password');
+  await exec(
+    people.a,
+    'clusterctl backup set /mnt/backup/lab --yes; clusterctl backup password >/root/password',
+  );
   await untilStatus(
     people.c,
     /backup +ok +the last backup is less than an hour old; read back less than an hour ago/,

@@ -39,7 +39,7 @@ step('local files move into the replicated folders, and count for the quotas', a
 });
 
 step('a restore keeps the holes of a file, and stops at the quota like any other write', async () => {
-  await asRoot(a, 'clusterctl backup set /mnt/backup; clusterctl backup password >password');
+  await asRoot(a, 'clusterctl backup set /mnt/backup --yes; clusterctl backup password >password');
   await asRoot(a, 'clusterctl user set ada --quota 10M; clusterctl backup now');
   assert.match(
     await atHome(a, 'rm sparse dense; clusterctl backup restore sparse >/dev/null; du -m sparse; rm sparse'),

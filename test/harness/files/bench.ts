@@ -16,7 +16,13 @@ import { join } from 'node:path';
 import nacl from 'tweetnacl';
 import type { StatusOf } from '../../../src/host/tasks.ts';
 import type { RestoreRequest } from '../../../src/model/restore-request.ts';
-import { type Account, type InputOf, type TaskKind, taskFiles } from '../../../src/model/tasks.ts';
+import {
+  type Account,
+  type Bound,
+  type InputOf,
+  type TaskKind,
+  taskFiles,
+} from '../../../src/model/tasks.ts';
 import { labTree } from '../cluster/cluster.ts';
 import { must } from '../command.ts';
 
@@ -102,7 +108,7 @@ export class Bench implements Disposable {
     return JSON.parse(readFileSync(join(folder, taskFiles.status), 'utf8'));
   }
 
-  backUp(crash?: Crash) {
+  backUp(crash?: Crash, bound?: Bound) {
     const input = {
       repository: this.repository,
       cluster: 'lab',
@@ -110,6 +116,7 @@ export class Bench implements Disposable {
       source: this.#shared,
       skipped: ['.staging'],
       state: '{}',
+      bound,
     };
     return this.run('backup', input, crash);
   }
@@ -124,13 +131,14 @@ export class Bench implements Disposable {
     );
   }
 
-  prune() {
+  prune(bound?: Bound) {
     return this.run('prune', {
       repository: this.repository,
       cluster: 'lab',
       shared: this.#shared,
       nowMs: Date.now(),
       restoring: [],
+      bound,
     });
   }
 

@@ -60,7 +60,7 @@ ln -s thesis.tex latest; echo plan >../../projects/study/plan; srun --mem=10 -J 
   await untilOutput(first, 'sacct -a -X -n -o jobname,state', /history +COMPLETED/);
   await asRoot(
     first,
-    `echo ${backupPassword} >password; clusterctl backup set ${repository} --password-file password`,
+    `echo ${backupPassword} >password; clusterctl backup set ${repository} --password-file password --yes`,
   );
   await waitForHealthy(first);
   return lab;

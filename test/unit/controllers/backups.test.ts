@@ -1,10 +1,10 @@
 // When backups run, what is said about them, where they may go, and which clock is believed.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsValidator } from '../../../src/controllers/backups/backups.ts';
 import { Runner } from '../../../src/controllers/backups/runner.ts';
 import { isCheckDue, isDue, summaryOf } from '../../../src/controllers/backups/schedule.ts';
-import { targetProblem } from '../../../src/controllers/backups/target.ts';
+import { settingsValidator } from '../../../src/controllers/backups/settings-check.ts';
+import { isOnSystemDisk, targetProblem } from '../../../src/controllers/backups/target.ts';
 import { pieceOf } from '../../../src/host/pieces.ts';
 import { Task } from '../../../src/host/tasks.ts';
 import { regularPurges } from '../../../src/integrations/slurm/accounting/accounting.ts';
@@ -113,7 +113,7 @@ test('a repository on a disk that should be mounted, but is not, is refused', as
 
 test('a backup is refused while the members share no folders, and accepted for an NFS server', async () => {
   const validate = (storage: string) =>
-    settingsValidator.validate(
+    settingsValidator({ counterparts: { ask: async () => false } as never }).validate(
       machine('', ''),
       clusterView({ self, nodes }),
       { repository: '/mnt/b' },
@@ -121,6 +121,27 @@ test('a backup is refused while the members share no folders, and accepted for a
     );
   assert.match(JSON.stringify(await validate('none')), /refused.*do not share their folders/);
   assert.ok('changes' in (await validate('nas:/lab')));
+});
+
+test('another partition or volume of the system disk counts as that disk', async () => {
+  const host = new MemoryHost();
+  const mounts: Record<string, string> = {
+    '/': '/dev/mapper/root 253:0',
+    '/data': '/dev/sda3 8:3',
+    '/usb': '/dev/sdb1 8:17',
+    '/nas': 'nas:/lab 0:50',
+  };
+  const below: Record<string, string> = {
+    '/dev/mapper/root': '253:0\n8:2\n8:0\n',
+    '/dev/sda3': '8:3\n8:0\n',
+    '/dev/sdb1': '8:17\n8:16\n',
+  };
+  host.programs.set('findmnt', args => ({ stdout: mounts[args.at(-1) ?? ''] ?? '' }));
+  host.programs.set('lsblk', args => ({ stdout: below[args.at(-1) ?? ''] ?? '' }));
+  assert.deepEqual(
+    await Promise.all(['/mnt/b', '/data/b', '/usb/b', '/nas/b'].map(path => isOnSystemDisk(host, path))),
+    [true, true, false, false],
+  );
 });
 
 test("each user's holes count against her own allowance, and compressed files do not count", () => {
@@ -284,6 +305,7 @@ test('a backup with an old dump, or without the objects of Kubernetes, says so i
   const runner = new Runner({
     counterparts: { ask: async (_node: unknown, kind: keyof typeof answers) => answers[kind] } as never,
     stateBackup: async () => '{}',
+    nowMs: () => 0,
     trustedMs: async () => view.wallMs,
     async record(saved) {
       records.push(...saved.map(each => ({ ...each, service: 'backup', atMs: view.wallMs })));

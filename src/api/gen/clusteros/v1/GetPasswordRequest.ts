@@ -2,7 +2,9 @@
 
 
 export interface GetPasswordRequest {
+  'isUnattended'?: (boolean);
 }
 
 export interface GetPasswordRequest__Output {
+  'isUnattended': (boolean);
 }

@@ -15,6 +15,8 @@ export interface GetRestoreStatusResponse {
   'blocked'?: readonly (string)[];
   'denied'?: (number | string | Long);
   'roomBytes'?: (number | string | Long);
+  'caches'?: readonly (string)[];
+  'fileBytesMax'?: (number | string | Long);
 }
 
 export interface GetRestoreStatusResponse__Output {
@@ -29,4 +31,6 @@ export interface GetRestoreStatusResponse__Output {
   'blocked': (string)[];
   'denied': (number);
   'roomBytes': (number);
+  'caches': (string)[];
+  'fileBytesMax': (number);
 }

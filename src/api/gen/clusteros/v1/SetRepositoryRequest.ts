@@ -11,6 +11,7 @@ export interface SetRepositoryRequest {
   'dryRun'?: (boolean);
   'force'?: (boolean);
   'forRestore'?: (boolean);
+  'automatic'?: (boolean);
   '_member'?: "member";
   '_at'?: "at";
   '_password'?: "password";
@@ -28,6 +29,7 @@ export interface SetRepositoryRequest__Output {
   'dryRun': (boolean);
   'force': (boolean);
   'forRestore': (boolean);
+  'automatic': (boolean);
   '_member'?: "member";
   '_at'?: "at";
   '_password'?: "password";
