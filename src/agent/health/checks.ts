@@ -160,7 +160,9 @@ function checkFrom(
       detail: summaryOf(textsOf(shown)),
       fix: adviceOn(worst),
     };
-  const texts = [...(passing === undefined ? [] : [passing]), ...textsOf(findings)];
+  // The line of the backups is one member's whole report, which has its notices.
+  const notices = name === 'backup' && passing ? [] : textsOf(findings);
+  const texts = [...(passing === undefined ? [] : [passing]), ...notices];
   return texts.length === 0 ? undefined : { name, ok: true, state: 'ok', detail: summaryOf(texts), fix: '' };
 }
 

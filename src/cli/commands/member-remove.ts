@@ -64,6 +64,9 @@ async function remove(
       `${name} has these roles: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
     dataFolders.length > 0 &&
       `Programs that use ${dataFolders.join(' or ')} will wait until ${name} joins again, or until you run "clusterctl home data remove".`,
+    isOff &&
+      services.some(({ service }) => service === 'backup') &&
+      'Backups that are on its disks stay there, and nobody can restore from them any more.',
     rotates &&
       `The other machines will get new keys because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
   ]

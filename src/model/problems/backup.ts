@@ -8,7 +8,7 @@ export const backup = {
   'backup-omits': { severity: 'warning', text: 'the last backup lacks {what}', subject: '' },
   'backup-cut': {
     severity: 'notice',
-    text: 'it had no room for {files:#file} larger than {size} ({total} in all)',
+    text: 'the backup had no room for {files:#file} larger than {size} ({total} in all)',
     fix: 'to save them too, run "clusterctl backup set" with a larger disk',
     subject: '',
   },
@@ -63,7 +63,7 @@ export const backup = {
   },
   'password-unsaved': {
     severity: 'notice',
-    text: 'only this cluster knows the password',
+    text: 'only this cluster knows the password of the backups',
     fix: 'run "clusterctl backup password", and keep a copy elsewhere',
     subject: '',
   },

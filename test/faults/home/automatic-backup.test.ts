@@ -81,7 +81,7 @@ step('the backups move to another machine when theirs is removed', async t => {
   hosts = hosts.filter(each => each !== former);
   [admin] = hosts as [Host];
   const before = await atHome(admin, 'sha256sum data; rm data');
-  await asRoot(admin, `clusterctl member remove ${former.name} --yes --timeout 5m`);
+  await asRoot(admin, `clusterctl member remove ${former.name} --force --yes --timeout 5m`);
   await untilIdle();
   await waitForHealthy(admin);
   t.diagnostic(`from ${former.name} to ${(await holder()).name}`);
@@ -113,12 +113,9 @@ step(
     }
     await asRoot(admin, 'mkdir /mnt/usb; mount -t tmpfs -o mode=700 none /mnt/usb');
     const shown = await asRoot(admin, 'clusterctl backup set /mnt/usb/lab');
-    await untilStatus(
-      admin,
-      /HEALTHY.*read back less than an hour ago; only this cluster knows the password/s,
-    );
+    await untilStatus(admin, /backup +ok +only this cluster knows the password/);
     assert.ok(shown.includes(` is ${await asRoot(admin, 'clusterctl backup password')}`));
-    await untilStatus(admin, /read back less than an hour ago\n/);
+    await untilStatus(admin, /backup +ok +the last backup is/);
     assert.notEqual(await repositoriesOn(former), '');
     await asRoot(admin, 'clusterctl backup set auto --yes');
     assert.match(await asRoot(admin, 'clusterctl backup list -o name'), /^\w+\n\w+\n$/);

@@ -28,7 +28,7 @@ step('a new copy gets the room of the backup, which then begins again', async t 
     `cd ${automaticFolder}/*; fallocate -l $(($(df -B1 --output=avail . | tail -1) - 5 * 2**30)) filler; systemctl restart node-agent`,
   );
   await waitForHealthy(a);
-  await asRoot(a, 'clusterctl member remove node-b --yes --timeout 8m');
+  await asRoot(a, 'clusterctl member remove node-b --force --yes --timeout 8m');
   await asRoot(c, `ls /srv/clusteros/home-*/files.img; ! test -e ${automaticFolder}/*/filler`);
   t.diagnostic(
     await untilOutput(
