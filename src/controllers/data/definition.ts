@@ -18,6 +18,12 @@ export function definitionOf(folder: DataFolder, self: string): Definition {
   return { kind: machine === self ? 'own' : 'member', name, readOnly, port: served.port, path };
 }
 
+/**
+ * Whether the member uses the folder without NFS. Its `flock` would not see the locks of the other members (flock(2), "NFS details"), so
+ * that is only for a folder that nobody can change.
+ */
+export const isDirect = ({ kind, readOnly }: Definition): boolean => kind === 'own' && readOnly;
+
 /** Undefined unless the text is the JSON of a definition. */
 export function definitionFrom(json: string): Definition | undefined {
   try {

@@ -25,7 +25,7 @@ import { messageOf, ServiceError } from '../../model/service-error.ts';
 import type { Mountable } from '../../model/tasks.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
-import type { Definition } from './definition.ts';
+import { type Definition, isDirect } from './definition.ts';
 import { MountPoint } from './mount-point.ts';
 import { OwnFolder, pinOf, removeOwnFolder, safetyOptions } from './own-folder.ts';
 import { needPrograms } from './programs.ts';
@@ -47,7 +47,7 @@ export interface Outcome {
 /** Pure. */
 export function mountableOf(definition: Definition): Mountable {
   const safety = safetyOptions(definition.readOnly);
-  if (definition.kind === 'own')
+  if (definition.kind === 'own' && isDirect(definition))
     return { what: pinOf(definition.port), type: 'none', options: ['bind', ...safety] };
   const mountable = definition.kind === 'nas' ? exportAt(definition.source) : exportAtPort(definition.port);
   // Without a file system of its own, giving this mount up would also fail another one of the same export.
@@ -76,12 +76,13 @@ export async function takeAway(host: Host, definition: Definition): Promise<void
   const point = new MountPoint(host, definition);
   // A member's server is going too, so a program with an open file would wait for ever. Linux has this switch since 6.5.
   const shutdownSwitch = `/sys/fs/nfs/${await deviceNumberAt(host, point.path)}/shutdown`;
-  if (definition.kind === 'member' && (await textOf(host, shutdownSwitch)) !== undefined)
+  const losesServer = definition.kind !== 'nas' && (await point.isMounted()) && !(await point.isBound());
+  if (losesServer && (await textOf(host, shutdownSwitch)) !== undefined)
     await setKernelParameter(host, shutdownSwitch, '1');
   // Programs may finish their work on a NAS that responds.
   const isSilent = async () => (await spaceAt(host, point.path).catch(() => undefined)) === undefined;
   const isNasSilent = definition.kind === 'nas' && (await point.isMounted()) && (await isSilent());
-  await point.close(definition.kind === 'member' || isNasSilent);
+  await point.close(losesServer || isNasSilent);
   await forgetRelease(host, releaseNameOf(definition));
   if (definition.kind === 'own') await removeOwnFolder(host, definition.port);
   await point.remove();
@@ -101,25 +102,28 @@ export class FolderKeeper {
   /** Never rejects, because one folder must not fail the others. */
   async keep(host: Host, view: ClusterView, folder: DataFolder): Promise<Outcome> {
     const point = new MountPoint(host, this.#definition);
+    let served: Pick<Outcome, 'servedPort'> = {};
     try {
       await point.prepare(mountableOf(this.#definition));
       await point.uncover();
       if (this.#definition.kind === 'own' && isOfMember(folder)) {
-        await this.#own.keepMounted(host, folder, point);
+        await this.#own.keepPinned(host, folder, point);
+        if (isDirect(this.#definition) && !(await point.isMounted())) await point.open();
         await this.#own.keepServing(host, view, folder);
-      } else await this.#keepMounted(host, view, folder, point);
+        served = { servedPort: this.#definition.port };
+      }
+      if (!isDirect(this.#definition)) await this.#keepMounted(host, view, folder, point);
       const space = await this.#probe(host, view, folder, point);
       this.#hasWorked = true;
       const problem = folder.readOnly ? undefined : fullness(point.path, space);
-      const servedPort = this.#definition.kind === 'own' ? this.#definition.port : undefined;
-      return { stage: 'working', ...(problem && { problem }), ...(servedPort && { servedPort }) };
+      return { stage: 'working', ...(problem && { problem }), ...served };
     } catch (error) {
       const problem = problemOf(folder, error);
       const isEarly = (this.#failure?.count ?? quietFailures) < quietFailures && isOfMember(folder);
       const isComing = error instanceof Waiting || problem.code === 'data-unserved' || isEarly;
       const isNew = !this.#hasWorked && settingsIn(view).added.includes(folder.name);
-      if (!isNew) return { stage: 'away', problem };
-      return { stage: isComing ? 'coming' : 'failed', problem };
+      if (!isNew) return { stage: 'away', problem, ...served };
+      return { stage: isComing ? 'coming' : 'failed', problem, ...served };
     }
   }
 
@@ -128,9 +132,15 @@ export class FolderKeeper {
     const { port = usualNfsPort } = folder.served ?? {};
     await needPrograms(host, isOfMember(folder) ? 'client' : 'client of a NAS');
     if (isOfMember(folder)) await prepareClient(host, view.self.id);
+    const isOwn = this.#definition.kind === 'own';
+    // Before 0.4.0, a member has used all its own folders directly. Programs that still do must not lose sight of each other's locks.
+    if (isOwn && (await point.isBound())) {
+      await point.closeIfIdle();
+      if (await point.isMounted()) return;
+    }
     if (!(await point.isMounted())) {
       await forgetRelease(host, releaseNameOf(this.#definition));
-      const outage = outageOf(view, folder);
+      const outage = isOwn ? undefined : outageOf(view, folder);
       if (outage) throw new ServiceError(outage);
       if (isOfMember(folder) && !(await guardsPort(host, port)))
         throw new Waiting('mount', 'waiting for the firewall');

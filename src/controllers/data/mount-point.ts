@@ -5,7 +5,13 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
 import { deviceNumberAt, mountAt, readMountedTrees, readMounts, userOf } from '../../host/mounts.ts';
 import { entriesAt, rootFolderProblem } from '../../host/owners.ts';
-import { detachMount, keepUnits, removeMountPoint, systemctl } from '../../host/systemd.ts';
+import {
+  detachMount,
+  failureUnconfined,
+  keepUnits,
+  removeMountPoint,
+  systemctl,
+} from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { pathOf } from '../../model/data.ts';
 import { dataFolder } from '../../model/folders.ts';
@@ -63,6 +69,13 @@ export class MountPoint {
     return (await deviceNumberAt(this.#host, this.path)) !== undefined;
   }
 
+  /** Whether it shows a disk of this member without NFS. */
+  async isBound(): Promise<boolean> {
+    const trees = await readMountedTrees(this.#host);
+    const own = trees.filter(each => each.folder === this.path && userOf(each) === undefined);
+    return own.some(({ type }) => type !== 'autofs' && !type.startsWith('nfs'));
+  }
+
   /** Whoever may write to the top of the folder can mount something on it with FUSE, which would hide it from everybody. */
   async uncover(): Promise<void> {
     const trees = await readMountedTrees(this.#host);
@@ -102,6 +115,12 @@ export class MountPoint {
     await this.uncover();
     await detachMount(this.#host, this.path, isForced);
     if (await this.isMounted()) throw unexpected(`${this.path} is still mounted`);
+  }
+
+  /** Does nothing while a program has something open in the folder. */
+  async closeIfIdle(): Promise<void> {
+    const command = ['umount', '--internal-only', '--no-canonicalize', this.path];
+    await failureUnconfined(this.#host, command, mountTimeoutMs / 1000);
   }
 
   /** Call {@link close} first, or systemd itself may wait for a server. The waiting programs get an error. @throws ServiceError */

@@ -48,20 +48,20 @@ export class OwnFolder {
   /** The version of /etc/group that the server knows. */
   #groupsVersion = '';
 
-  /** Keeps the folder pinned and mounted while its disk is there, and lets go of the disk otherwise. @throws ServiceError */
-  async keepMounted(host: Host, folder: MemberFolder, point: MountPoint): Promise<void> {
+  /** Keeps the folder pinned while its disk is there, and lets go of the disk otherwise. @throws ServiceError */
+  async keepPinned(host: Host, folder: MemberFolder, point: MountPoint): Promise<void> {
     const outage = await diskOutage(host, folder);
     if (outage || !(await isPinned(host, folder))) {
       await stopFolderServer(host, folder.served.port);
-      await point.close();
+      // A mount of the server holds no disk, and its programs wait.
+      if (await point.isBound()) await point.close();
       await unpin(host, folder.served.port);
       if (outage) throw new ServiceError(outage);
       await pin(host, folder);
     }
-    if (!(await point.isMounted())) await point.open();
   }
 
-  /** Call this after {@link keepMounted}. @throws Waiting, ServiceError */
+  /** Call this after {@link keepPinned}. @throws Waiting, ServiceError */
   async keepServing(host: Host, view: ClusterView, folder: MemberFolder): Promise<void> {
     const { port } = folder.served;
     const groupsVersion = await host.versionOf('/etc/group');

@@ -34,11 +34,15 @@ const scriptFileOf = (port: number) => `${dataRunFolder}/server-${port}.sh`;
 const stateFolderOf = (port: number) => `clusteros-nfs-${port}`;
 const linksOn = (host: Host) => host.listFolder('/sys/class/net');
 
+/** The machine's own programs write through the server, so a shutdown ends them first. */
+const writersUnits = 'remote-fs.target systemd-user-sessions.service';
+
 const unitText = ({ port, folder }: Export) => `${confMark}
 [Unit]
 Description=NFS server for a data folder
 Requires=${noDelegationsUnit}
 After=network.target ${noDelegationsUnit}
+Before=${writersUnits}
 StartLimitIntervalSec=0
 RequiresMountsFor=${folder}
 

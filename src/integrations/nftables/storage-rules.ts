@@ -59,8 +59,11 @@ export function storageChains(
     // Only the handshake has the listener's owner. The connection belongs to the user whom the thread of nfsd has served last.
     `tcp sport ${nfsPort} meta skuid 0 accept`,
     `tcp sport ${nfsPort} tcp flags & syn == syn drop`,
-    // No program of this machine answers for a data folder, or talks to its server.
+    // No program of this machine answers for a data folder, or talks to its server. Only its NFS client does.
     ...folders.map(({ port }) => `tcp sport ${port} tcp flags & (syn | ack) == syn | ack drop`),
+    `ip daddr ${folderServers} meta skuid != 0 drop`,
+    `ip daddr ${folderServers} tcp option 254 exists drop`,
+    `ip daddr ${folderServers} ct direction original ct original ip daddr ${serviceIp} accept`,
     `ip daddr ${folderServers} meta l4proto != icmp drop`,
     `${toStorage} meta skuid != 0 reject with tcp reset`,
     // DRBD's own sockets have no owner. A program of root, such as tailscaled, may connect on behalf of a user.
@@ -73,6 +76,12 @@ export function storageChains(
     // DRBD does not choose a privileged port itself.
     `${toCopy} snat ip to ${ownIp}:665-1023`,
   ];
+  const ownServers = folders
+    .filter(each => each.serverIp === ownIp)
+    .map(
+      ({ port }) =>
+        `ip daddr ${serviceIp} tcp dport ${port} tcp sport < 1024 meta skuid 0 dnat ip to ${folderServerIp(port)}:2049`,
+    );
   const servers = [{ port: nfsPort, serverIp }, ...folders].flatMap(each =>
     each.serverIp ? `ip daddr ${serviceIp} tcp dport ${each.port} dnat ip to ${each.serverIp}` : [],
   );
@@ -81,13 +90,16 @@ export function storageChains(
     ['storage_output', 'filter hook output priority filter', output],
     // Masquerading would give a container or a pod this member's address, and keep its port.
     ['storage_forward', 'filter hook forward priority filter', [`${toStorage} drop`]],
-    // While tailscaled is down, the default route would take the files into the LAN.
+    // While tailscaled or a folder's server is down, the default route would take the files into the LAN.
     [
       'storage_tunnel',
       'filter hook postrouting priority filter',
-      devices ? [`${toStorage} oifname != ${devices} drop`] : [],
+      [
+        ...(devices ? [`${toStorage} oifname != ${devices} drop`] : []),
+        `ip daddr ${folderServers} oifname != ${links} drop`,
+      ],
     ],
-    ['storage_server', 'nat hook output priority -101', servers],
+    ['storage_server', 'nat hook output priority -101', [...ownServers, ...servers]],
     ['storage_source', 'nat hook postrouting priority 99', sources],
     ...folderChains(policy, device),
   ];

@@ -115,11 +115,10 @@ step(
   },
 );
 
-step('jobs and stage read it, its own member does so locally, and its room is shown', async () => {
+step('jobs and stage read it, and its room is shown', async () => {
   const sums = await atHome(b, `srun -Q --mem=20 -N3 sha256sum ${images}/ada/large`);
   assert.equal(sums, `${/^(\w+) +\.\/ada\/large$/m.exec(original)?.[1]}  ${images}/ada/large\n`.repeat(3));
   assert.equal(await atHome(b, `cat "$(clusterctl stage ${images}/ada 2>/dev/null)/labels"`), 'labels\n');
-  assert.equal(await atHome(a, `stat --file-system --format=%T ${images}`), 'ext2/ext3\n');
   assert.equal(await atHome(b, `echo new >${images}/inbox/new; stat -c %U ${images}/inbox/new`), 'ada\n');
   const row = /\/cluster-data\/images +node-a:\/mnt\/raid +read-write +2\.\d GiB +2\.\d GiB/;
   assert.match(await asRoot(c, 'clusterctl home usage'), row);
