@@ -178,6 +178,9 @@ const forStep = versioned.extend({ operation: count });
 const forUser = versioned.extend({ uid: count });
 const repositoryFolder = text.regex(/^(keys|index|snapshots|data\/[0-9a-f]{2})?$/);
 const repositoryName = text.regex(/^(config|[0-9a-f]{64})$/);
+/** 512 KiB, well within a message. */
+export const blocksPerRequestMax = 128;
+
 const files = {
   /** A recent answer may come from a cache. */
   'home.usage': request(z.object({ isRecent: z.boolean() }), homeUsage),
@@ -188,6 +191,13 @@ const files = {
   'home.checkDisk': request(z.object({ path: text }), z.object({ disk: text })),
   /** Absent if the copy with this ID is missing or half-written. */
   'home.checkCopy': request(z.object({ id: z.int() }), z.object({ writtenAtMs: z.number().optional() })),
+  /** These blocks of the copy `id`, in base64. Null if the copy is incomplete, and so has no version of its own. */
+  'home.readBlocks': request(
+    z.object({ id: z.int(), numbers: z.array(count).max(blocksPerRequestMax).readonly() }),
+    z.array(z.string()).readonly().nullable(),
+  ),
+  /** Tells the server whose version of the blocks that differ is right. */
+  'home.chooseVersion': request(z.object({ node: text }), none),
   /** What the last comparison of the copies has found. */
   'home.differences': request(
     none,

@@ -82,6 +82,8 @@ const shapes = {
     syncedPercent: count,
     /** How much of the copies differs. */
     differingKib: count,
+    /** Blocks with two versions, of which nobody has chosen one: whose is in use, whose is not, and whether the server has saved both. */
+    versions: z.object({ kib: count, served: safeText, other: safeText, isComplete: z.boolean() }),
     /** How much of the volume is in use, roughly, and the size to which the server wants it to grow. */
     usedGib: count,
     wantedGib: count,

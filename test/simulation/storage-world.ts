@@ -229,6 +229,7 @@ export class StorageWorld {
         );
       },
       record: async () => true,
+      counterparts: { ask: () => assert.fail('the copies never differ here') },
     });
     return {
       name: 'home',

@@ -14,6 +14,8 @@ import { catchUp, untilCaughtUp } from './leader.ts';
 interface Choice {
   readonly effects: readonly string[];
   readonly change?: StorageChange;
+  /** The member whose version of the differing blocks is right. */
+  readonly version?: string;
 }
 
 export function volumeIn({ storage }: ClusterView): Volume {
@@ -31,7 +33,7 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun,
   const volume = volumeIn(view);
   if (needsRecovery && member.id !== view.self.id)
     throw rejected('no-quorum', `the cluster has no leader: run this command on ${member.name}`);
-  const { effects, change } = await choose(admin, view, member, needsRecovery);
+  const { effects, change, version } = await choose(admin, view, member, needsRecovery);
   if (needsRecovery) {
     const lost = view.nodes.filter(each => each.standing === 'voter' && !isHere(each)).map(each => each.name);
     const recovery = `recover the cluster from this machine, without ${lost.join(' and ')}. A voter that returns must then join as a new machine`;
@@ -39,8 +41,16 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun,
   }
   if (!dryRun && !effects.every(each => confirmed.includes(each)))
     throw rejected('storage-changed-meanwhile', refusalTexts['storage-changed-meanwhile']);
+  const server = memberAt(view, volume.server);
+  if (server && version !== undefined && !dryRun)
+    await askMember(admin, server, 'home.chooseVersion', { node: version });
   if (change && !dryRun) await decide(admin, { kind: 'change-storage', from: view.storage.version, change });
-  return { effects: [...effects], isServed: isServed(view) && volume.server.node === member.id };
+  return {
+    effects: [...effects],
+    isServed: isServed(view) && volume.server.node === member.id,
+    hasOneVersion: !statusOf(server).versions,
+    ...(version !== undefined && change?.kind !== 'fail-over' && { server: volume.server.node }),
+  };
 };
 
 async function choose(
@@ -57,24 +67,52 @@ async function choose(
       change: { kind: 'accept-repair' },
     };
   if (holder?.id === member.id) return await rescue(admin, view, member, needsRecovery);
-  if (isServed(view)) return repair(view, volume, member);
   const server = memberAt(view, volume.server);
+  // A standby that keeps its own version on its disk has missed the writes since.
+  const isKeptAway = statusOf(server).versions?.isComplete === false && !volume.isStandbyCurrent;
+  if (isKeptAway && member.id === volume.standby?.node && member !== server)
+    return await rescue(admin, view, member, needsRecovery);
+  if (isServed(view)) return repair(view, volume, member);
   if (!server || !isHere(server) || storageReport(server)?.state === 'failing')
     return await rescue(admin, view, member, needsRecovery);
   if (server.id === member.id) return { effects: [] };
   throw unavailable('needed', `${server.name} has the current copy, and is about to serve it`);
 }
 
-/** The copy that is not chosen becomes stale, and its resync overwrites the blocks that differ. */
-function repair(view: ClusterView, { server, standby, isStandbyCurrent }: Volume, member: ViewNode): Choice {
+/**
+ * The two versions, first the one in use, each with the member that an operator names to choose it. That is the member on whose disk it
+ * was. If that one has been removed, another member with a copy stands for it.
+ */
+function versionsIn(view: ClusterView, { server, standby }: Volume) {
+  const { served = server.node, other = standby?.node ?? '' } =
+    statusOf(memberAt(view, server)).versions ?? {};
+  const named = (node: string) => view.nodes.find(({ id }) => id === node);
+  const spare = [server, standby]
+    .map(each => memberAt(view, each))
+    .filter(each => each && each.id !== served && each.id !== other);
+  return [served, other].map(node => ({ node, member: named(node) ?? spare.shift() }));
+}
+
+/** The server writes the chosen version if it has saved both. Otherwise, the other copy becomes stale, and its resync overwrites it. */
+function repair(view: ClusterView, volume: Volume, member: ViewNode): Choice {
+  const { server, standby, isStandbyCurrent } = volume;
   const holder = memberAt(view, server);
-  const differingKib = isStandbyCurrent ? statusOf(holder).differingKib : 0;
-  if (differingKib && [server.node, standby?.node].includes(member.id)) {
-    const isServer = member.id === server.node;
-    const other = memberAt(view, isServer ? standby : server)?.name;
+  const { differingKib = 0, versions } = statusOf(holder);
+  const unsyncedKib = isStandbyCurrent ? differingKib : 0;
+  const kib = Math.max(unsyncedKib, versions?.kib ?? 0);
+  const all = kib > 0 ? versionsIn(view, volume) : [];
+  const chosen = all.find(each => each.member?.id === member.id);
+  if (chosen) {
+    const loser = all.find(each => each !== chosen)?.member?.name ?? 'a removed machine';
+    const mustServe = member.id !== server.node && member.id === standby?.node && !versions?.isComplete;
+    // Only a resync makes DRBD forget the differences.
+    const change = mustServe
+      ? ({ kind: 'fail-over' } as const)
+      : ({ kind: 'confirm', isStandbyCurrent: false } as const);
     return {
-      effects: [`overwrite ${differingKib} KiB on ${other} with what ${member.name} has`],
-      change: isServer ? { kind: 'confirm', isStandbyCurrent: false } : { kind: 'fail-over' },
+      effects: [`overwrite ${kib} KiB of the version of ${loser} with that of ${member.name}`],
+      version: chosen.node,
+      ...(unsyncedKib > 0 && { change }),
     };
   }
   if (member.id === server.node) return { effects: [] };
@@ -127,18 +165,21 @@ export const compareCopies: Handler<'CompareCopies'> = async (admin, { start }) 
   const server = memberAt(view, volume.server);
   const standby = memberAt(view, volume.standby);
   // A comparison outlasts a handover.
-  if (!server || !standby || (start && !(isServed(view) && volume.isStandbyCurrent)))
+  const { differingKib = 0, versions } = statusOf(server);
+  const canCompare = standby !== undefined && (!start || (isServed(view) && volume.isStandbyCurrent));
+  if (!server || !(canCompare || versions))
     throw unavailable('needed', 'the shared folders do not have two current copies: run "clusterctl status"');
-  const { differingKib = 0 } = statusOf(server);
-  const isRunning = volume.comparedAtMs === 0;
-  const starts = start && !isRunning && differingKib === 0;
+  // It cannot end while the standby waits for the choice.
+  const isRunning = volume.comparedAtMs === 0 && (volume.isStandbyCurrent || !versions);
+  const starts = start && !isRunning && differingKib === 0 && !versions;
   if (starts)
     await decide(admin, {
       kind: 'change-storage',
       from: view.storage.version,
       change: { kind: 'compared', atMs: 0 },
     });
-  const names = { server: server.name, standby: standby.name };
+  const [inUse, other] = versionsIn(view, volume).map(({ member }) => member?.name ?? 'a removed machine');
+  const names = { server: inUse ?? '', standby: other ?? '' };
   if (starts) return { ...names, isRunning: true, percent: 0 };
   if (isRunning)
     return { ...names, isRunning, percent: Math.floor((100 * volume.comparedGib) / volume.sizeGib) };

@@ -1,5 +1,6 @@
 // `clusterctl home use-copy` and `clusterctl home verify`.
 import { AdminError } from '../../api/admin-client.ts';
+import type { UseCopyResponse__Output } from '../../api/gen/clusteros/v1/UseCopyResponse.ts';
 import { sizeText } from '../../model/text.ts';
 import { CliError, exitCode, withSetupErrors } from '../exit.ts';
 import { print } from '../output.ts';
@@ -14,7 +15,8 @@ export async function useCopy(
   wanted: string,
 ): Promise<void> {
   const { client, shell } = session;
-  const { id, name } = memberNamed((await client.listMembers()).members, wanted);
+  const { members } = await client.listMembers();
+  const { id, name } = memberNamed(members, wanted);
   const plan = await client.useCopy({ member: id, dryRun: true });
   if (plan.effects.length > 0) {
     if (!(await confirmEffects(shell, plan.effects, name, flags))) return;
@@ -24,8 +26,15 @@ export async function useCopy(
     if (needsRecovery)
       throw new CliError(exitCode.failed, 'the cluster has lost its leader', 'run the command again');
   }
-  await untilPlan(session, id, `waiting for ${name} to serve the shared folders`, ({ isServed }) => isServed);
-  await print(session, { id, name }, `${name} serves the shared folders.\n`);
+  const server = members.find(each => each.id === plan.server) ?? { id, name };
+  await untilPlan(
+    session,
+    server.id,
+    `waiting for ${server.name} to serve the shared folders`,
+    ({ isServed, hasOneVersion }) => isServed && (plan.server === '' || hasOneVersion),
+  );
+  const version = server.id === id ? '' : `, with the version of ${name}`;
+  await print(session, { id, name }, `${server.name} serves the shared folders${version}.\n`);
 }
 
 async function recoverCluster(session: Session, member: string): Promise<void> {
@@ -42,7 +51,7 @@ async function untilPlan(
   session: Session,
   member: string,
   text: string,
-  isDone: (plan: { readonly isServed: boolean; readonly needsRecovery: boolean }) => boolean,
+  isDone: (plan: UseCopyResponse__Output) => boolean,
 ): Promise<void> {
   const late = await untilDone(session, session.timeoutMs, () =>
     session.client.useCopy({ member, dryRun: true }).then(

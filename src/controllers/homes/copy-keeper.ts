@@ -38,8 +38,9 @@ import { hasRoom, needData, needRoom } from './growth.ts';
 import { repairVolume } from './repair.ts';
 import { areSynchronous, creatorOf, linkOf, type Replica, reusableImage } from './replica.ts';
 import type { Note } from './resource.ts';
+import { KeptVersions, noteDifferences } from './versions.ts';
 
-type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view'>;
+type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view' | 'counterparts'>;
 
 /** A snapshot of a running machine is recognised once it is this old. */
 const stampIntervalMs = 3_600_000;
@@ -51,6 +52,7 @@ const noLog = () =>
   new Waiting('copy', 'waiting for the leader to record which copy of the shared folders is current');
 
 export class CopyKeeper {
+  readonly versions: KeptVersions;
   readonly #parts: Parts;
   readonly #notify: (record: ServiceRecord) => void;
   /** Each attempt pauses all programs. */
@@ -66,6 +68,7 @@ export class CopyKeeper {
   constructor(parts: Parts, notify: (record: ServiceRecord) => void) {
     this.#parts = parts;
     this.#notify = notify;
+    this.versions = new KeptVersions(parts.counterparts);
   }
 
   /** Runs the next step. Resolves with false if there was none. @throws Waiting, ServiceError */
@@ -85,11 +88,12 @@ export class CopyKeeper {
     if (step === 'connect' && !this.#connections[resource.number].tryNow(view.nowMs)) return false;
     if (['connect', 'serve'].includes(step) && !(await guardsStorage(host)))
       throw new Waiting('copy', 'waiting for the firewall');
+    if (step === 'connect' && isServer && !(await this.versions.mayOverwriteStandby(replica))) return false;
     await this.#run(step, replica, facts);
     return true;
   }
 
-  /** Renews the stamp, or takes a comparison one step further. Resolves with true if the log has changed. @throws Waiting, ServiceError */
+  /** Renews the stamp, or takes a comparison one step further. Resolves with true if more steps may follow. @throws Waiting, ServiceError */
   async maintain(replica: Replica): Promise<boolean> {
     const { view, volume, resource, isServer } = replica;
     const note = await resource.note();
@@ -100,6 +104,7 @@ export class CopyKeeper {
       await this.#stamp(replica);
       return true;
     }
+    if (isServer && (await this.versions.maintain(replica))) return true;
     const change = isServer && volume.isStandbyCurrent ? await this.#comparison.advance(replica) : undefined;
     if (change) await this.#commit(replica, change);
     return change !== undefined;
@@ -152,6 +157,7 @@ export class CopyKeeper {
         await this.#confirm(replica, true);
         return await resource.device.promote();
       case 'promote-alone':
+        await noteDifferences(replica);
         await this.#confirm(replica, false);
         return await resource.device.promoteAlone(volume.isNew);
       case 'resume-alone':
@@ -295,6 +301,7 @@ export class CopyKeeper {
   }
 
   async #recordAlone(replica: Replica): Promise<void> {
+    await noteDifferences(replica);
     // Only an operator can depose a server whose standby is stale, so an interrupted resync needs no leader.
     const isRecorded = !replica.volume.isStandbyCurrent && this.#aloneCopy === replica.copy.id;
     if (!isRecorded) await this.#confirm(replica, false);

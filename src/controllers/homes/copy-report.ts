@@ -43,6 +43,9 @@ export interface CopyObservation {
   readonly softwareObstacle: Problem | undefined;
   /** Whether this member's standby has kept failing, so that another member should get the copy. */
   readonly isDiskBroken: boolean;
+  /** These two count only on the server. */
+  readonly versions: CopyStatus['versions'];
+  readonly heldBecause: string | undefined;
   /** Set only while this member exports the volume. */
   readonly use: VolumeUse | undefined;
 }
@@ -62,11 +65,13 @@ export function copyReport(view: ClusterView, observed: CopyObservation): Servic
       : error.problem;
     return { ...report, state, problems: [problem] };
   }
-  if (server && status.differingKib)
-    return { ...report, problems: [newProblem('copies-differ', { kib: status.differingKib })] };
   if (server) {
-    const problem = standbyProblem(view, server);
-    if (problem) return { ...report, problems: [problem] };
+    const kib = Math.max(status.differingKib ?? 0, status.versions?.kib ?? 0);
+    const problems = [
+      kib > 0 ? newProblem('copies-differ', { kib }) : undefined,
+      standbyProblem(view, server, observed.heldBecause),
+    ].filter(each => each !== undefined);
+    if (problems.length > 0) return { ...report, problems };
     return {
       ...report,
       detail: `serves ${server.volume.sizeGib} GiB, which can grow to ${capacityGib(view)} GiB`,
@@ -81,7 +86,7 @@ export function copyReport(view: ClusterView, observed: CopyObservation): Servic
 }
 
 function statusOf(view: ClusterView, observed: CopyObservation): CopyStatus {
-  const { replicas, offer, use } = observed;
+  const { replicas, offer, use, versions } = observed;
   const server = replicas.find(({ isServer }) => isServer);
   const obstacle = obstacleOf(view, observed);
   return {
@@ -89,6 +94,7 @@ function statusOf(view: ClusterView, observed: CopyObservation): CopyStatus {
     ...Object.assign({}, ...replicas.map(findingsOf)),
     ...(obstacle !== undefined && { obstacle }),
     workingCopies: replicas.filter(isWorking).map(({ copy }) => copy.id),
+    ...(server && versions && { versions }),
     ...(server && use && { servedCopy: server.copy.id, ...use }),
   };
 }
@@ -126,7 +132,11 @@ function findingsOf({ copy, isServer, device, wasInSync }: ReplicaState): CopySt
 }
 
 /** Warns while the files have only one current copy, unless the cluster has only one machine that stays. */
-function standbyProblem(view: ClusterView, { volume, device }: ReplicaState): Problem | undefined {
+function standbyProblem(
+  view: ClusterView,
+  { volume, device }: ReplicaState,
+  heldBecause: string | undefined,
+): Problem | undefined {
   const standby = memberAt(view, volume.standby);
   if (!standby) return missingStandby(view);
   const member = standby.name;
@@ -142,6 +152,8 @@ function standbyProblem(view: ClusterView, { volume, device }: ReplicaState): Pr
     });
   }
   if (!isHere(standby)) return newProblem('one-copy', { member, why: 'is offline' });
+  if (heldBecause && device?.connection === 'StandAlone')
+    return newProblem('standby-differs', { member, why: heldBecause });
   if (device?.syncedPercent !== undefined)
     return newProblem('copy-syncing', { member, percent: device.syncedPercent });
   if (isStandbyExcused(view))

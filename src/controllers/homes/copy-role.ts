@@ -3,7 +3,7 @@ import { Backoff } from '../../host/backoff.ts';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { mountedDisks, unmountDisk } from '../../integrations/drbd/disk.ts';
-import { type DeviceState, silentDisk } from '../../integrations/drbd/drbd.ts';
+import { type DeviceState, isInSync, silentDisk } from '../../integrations/drbd/drbd.ts';
 import { Image, imageFolder, imagesOn } from '../../integrations/drbd/image.ts';
 import {
   hasOwnExports,
@@ -36,9 +36,11 @@ import { type CopyObservation, copyReport, type ReplicaState, type VolumeUse } f
 import { grow } from './growth.ts';
 import { keptImages, ownReplicas, type Replica } from './replica.ts';
 import { resourcesOf } from './resource.ts';
+import { savedKibMax } from './versions.ts';
+import { choiceSignal } from './versions-file.ts';
 import { DiskWatch, ServerWatch } from './watches.ts';
 
-type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view' | 'record'>;
+type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view' | 'record' | 'counterparts'>;
 
 const restMs = 60_000;
 /** Two copies on one member need about a dozen. */
@@ -92,6 +94,7 @@ export class CopyRole implements RoleGroup {
       disks: this.#disks.map(each => [each.isQuiet, each.isHanging, each.hasLostRequests]),
       use: await volumeUse(host, view),
       hasShutDown: await hasShutDown(host),
+      choice: await host.versionOf(choiceSignal),
       wantsHandover: wantsHandover(view),
       isStandbyExcused: isStandbyExcused(view),
     };
@@ -244,6 +247,8 @@ export class CopyRole implements RoleGroup {
       offer,
       softwareObstacle: this.#offer.softwareObstacle,
       isDiskBroken: this.#isDiskBroken(view.nowMs),
+      versions: this.#keeper.versions.status,
+      heldBecause: this.#keeper.versions.heldBecause,
       use: exports ? await volumeUse(host, view) : undefined,
     };
   }
@@ -271,7 +276,8 @@ const withoutCounters = (state: DeviceState | undefined) =>
     isBusy: false,
     isStalled: false,
     transferredKib: 0,
-    outOfSyncKib: Math.sign(state.outOfSyncKib),
+    // Each further difference that a comparison finds must be saved.
+    outOfSyncKib: Math.min(state.outOfSyncKib, isInSync(state) ? savedKibMax + 1 : 1),
   };
 
 /** An agent that has just started may not have applied all entries on which the last one has acted. @throws Waiting */

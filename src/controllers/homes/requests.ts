@@ -4,9 +4,10 @@ import { CostlyAnswers } from '../../host/costly-answers.ts';
 import { sharedIn, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { Task } from '../../host/tasks.ts';
-import { differingFiles } from '../../integrations/drbd/differences.ts';
+import { blockBytes, readBlocks, runsOf } from '../../integrations/drbd/blocks.ts';
+import { differingFiles, differingRuns } from '../../integrations/drbd/differences.ts';
 import { checkDisk, formatDisk, mountDisk } from '../../integrations/drbd/disk.ts';
-import { isInSync } from '../../integrations/drbd/drbd.ts';
+import { hasLostDisk, isInSync } from '../../integrations/drbd/drbd.ts';
 import { Image, imageFolder, spareGib } from '../../integrations/drbd/image.ts';
 import { softwareObstacle } from '../../integrations/drbd/requirements.ts';
 import { exportedFolder, isExporting, volumeUnit } from '../../integrations/nfs/server.ts';
@@ -27,6 +28,7 @@ import { growthBytes, usageOn } from './quotas.ts';
 import { checkVolume, repairStatus } from './repair.ts';
 import { ownReplicas, type Replica } from './replica.ts';
 import { pathProblem } from './shared-path.ts';
+import { readSaved, saveChoice } from './versions-file.ts';
 
 /** A request to a member ends after 150 s. */
 const taskTimeoutS = 100;
@@ -93,16 +95,7 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
         : (await image.exists()) && (await image.isConsistent());
       return isWhole ? { writtenAtMs: await image.writtenAtMs() } : {};
     },
-    async 'home.differences'(host) {
-      const { device } = serverOn(host, await currentView()).resource;
-      const state = await device.state();
-      if (!state || !isInSync(state)) throw new Error('the copies are not connected any more');
-      const kib = state.outOfSyncKib;
-      return {
-        kib,
-        ...(kib > 0 ? await differingFiles(host, device, kib) : { files: [], areAllFiles: true }),
-      };
-    },
+    ...differenceRequests(currentView),
     'home.checkVolume': async (host, { id }) =>
       (await isExporting(host)) ? null : await checkVolume(serverOn(host, await currentView()), id),
     'home.repairStatus': async host => repairStatus(serverOn(host, await currentView())),
@@ -115,6 +108,37 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
     'home.repairProject': async (host, request) => repairProject(host, await currentView(), request),
     'home.hasFilesToMove': async host =>
       (await pendingFolders(host)).length > 0 || (await isMovingForEarlier(host, await currentView())),
+  };
+}
+
+function differenceRequests(currentView: Context['view']): RequestHandlers {
+  return {
+    async 'home.differences'(host) {
+      const { device } = serverOn(host, await currentView()).resource;
+      const state = await device.state();
+      const { versions } = await readSaved(host);
+      if (!versions && !isInSync(state)) throw new Error('the copies are not connected any more');
+      const liveKib = isInSync(state) ? (state?.outOfSyncKib ?? 0) : 0;
+      const live = state?.outOfSyncKib ? await differingRuns(host, device) : [];
+      const saved = [...(versions?.blocks.map(({ number }) => number) ?? []), ...(versions?.missing ?? [])];
+      const earlier = saved.filter(
+        each => !live.some(({ first, count }) => each >= first && each < first + count),
+      );
+      const runs = [...live, ...runsOf(earlier)];
+      const kib = Math.max(liveKib, (runs.reduce((sum, { count }) => sum + count, 0) * blockBytes) / 1024);
+      if (liveKib === 0 && !versions) return { kib: 0, files: [], areAllFiles: true };
+      return { kib, ...(await differingFiles(host, runs, kib)) };
+    },
+    async 'home.readBlocks'(host, { id, numbers }) {
+      const replica = ownReplicas(host, await currentView()).find(({ copy }) => copy.id === id);
+      const state = await replica?.resource.device.state();
+      if (!replica || !state || hasLostDisk(state)) throw new Error('the copy is not attached');
+      return state.disk === 'Inconsistent' ? null : await readBlocks(host, replica.image.data, numbers);
+    },
+    async 'home.chooseVersion'(host, { node }) {
+      if (!(await isExporting(host))) throw new Error('the server of the shared folders has just moved');
+      await saveChoice(host, node);
+    },
   };
 }
 

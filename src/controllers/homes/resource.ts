@@ -22,6 +22,8 @@ export const noteShape = z.object({
   wasInSync: z.boolean().optional(),
   /** The piece that is being compared. Set until the log has its end, or the connection is lost. */
   comparing: z.object({ fromGib: z.number(), toGib: z.number() }).optional(),
+  /** What the copy had in each block when it was found to differ, by the block's number. Empty if it could not be read. */
+  digests: z.record(text, text).optional(),
   /** Set once losing the peer may no longer suspend the device. That connection must end before the standby can be current again. */
   isUnfenced: z.boolean().optional(),
 });

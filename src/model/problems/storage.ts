@@ -67,6 +67,11 @@ export const storage = {
     text: 'the shared folders have only one current copy, because {member} keeps the files from before a repair',
     fix: 'check your files. To keep them as they are, run "clusterctl home use-copy {server}". To go back, run "clusterctl home use-copy {member}"',
   },
+  'standby-differs': {
+    severity: 'warning',
+    text: 'the shared folders have only one current copy, because {member} keeps its version of blocks that differ and cannot be saved: {why}',
+    fix: 'run "clusterctl home verify", and choose a version',
+  },
   'volume-stuck': {
     severity: 'error',
     text: 'DRBD has lost a request to the volume of the shared folders, so programs hang',

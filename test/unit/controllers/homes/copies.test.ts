@@ -5,7 +5,7 @@ import { nextPiece } from '../../../../src/controllers/homes/comparison.ts';
 import { type CopyFacts, nextCopyStep } from '../../../../src/controllers/homes/copy-plan.ts';
 import { CopyRole } from '../../../../src/controllers/homes/copy-role.ts';
 import { creatorOf } from '../../../../src/controllers/homes/replica.ts';
-import { differingFiles } from '../../../../src/integrations/drbd/differences.ts';
+import { differingFiles, differingRuns } from '../../../../src/integrations/drbd/differences.ts';
 import { Device, stateIn } from '../../../../src/integrations/drbd/drbd.ts';
 import { Image } from '../../../../src/integrations/drbd/image.ts';
 import { machineObstacle } from '../../../../src/integrations/drbd/requirements.ts';
@@ -158,6 +158,7 @@ test('a member deletes a copy that was given up, but not one from an earlier mem
     view: async () => view,
     catchUp: () => assert.fail(),
     changeStorage: () => assert.fail(),
+    counterparts: { ask: () => assert.fail() },
     record: async events => messages.push(...events.map(({ message }) => message)) > 0,
   }).pass(host, view);
   assert.match(host.commands.join('\n'), /^systemd-run .* chattr -a \S+home-c-0-4\nrm .*home-c-0-4\.new$/);
@@ -165,7 +166,7 @@ test('a member deletes a copy that was given up, but not one from an earlier mem
 });
 
 test('"no file has these blocks" needs an owner for every block', async () => {
-  const filesFor = (...owners: readonly string[]) => {
+  const filesFor = async (...owners: readonly string[]) => {
     const host = new MemoryHost();
     const rows = owners.map(owner => `0,147,140,4325664,4325671,${owner},,,8\n`).join('');
     for (const [program, stdout] of Object.entries({
@@ -174,7 +175,7 @@ test('"no file has these blocks" needs an owner for every block', async () => {
       find: 'home/ada/thesis\0',
     }))
       host.programs.set(program, () => ({ stdout }));
-    return differingFiles(host, new Device(host, 0), 4);
+    return differingFiles(host, await differingRuns(host, new Device(host, 0)), 4);
   };
   assert.deepEqual(await filesFor('inode_4325512_data'), {
     files: ['/cluster/home/ada/thesis'],

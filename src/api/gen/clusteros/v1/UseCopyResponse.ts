@@ -5,10 +5,14 @@ export interface UseCopyResponse {
   'effects'?: readonly (string)[];
   'needsRecovery'?: (boolean);
   'isServed'?: (boolean);
+  'server'?: (string);
+  'hasOneVersion'?: (boolean);
 }
 
 export interface UseCopyResponse__Output {
   'effects': (string)[];
   'needsRecovery': (boolean);
   'isServed': (boolean);
+  'server': (string);
+  'hasOneVersion': (boolean);
 }
