@@ -19,6 +19,8 @@ export const renumberingShape = z.object({
   to: id,
   /** The home that the account had before the cluster. It may get the shared one before this change begins. */
   formerHome: z.string().optional(),
+  /** Set for the files of somebody from an earlier cluster. Only a machine that is about to join has such a change. */
+  hasNoAccount: z.boolean().optional(),
   also: z.array(z.string().startsWith('/')).readonly().optional(),
 });
 export type Renumbering = z.infer<typeof renumberingShape>;
@@ -40,7 +42,9 @@ export const recordOf = (each: Renumbering) =>
 
 /** Continues "This will". */
 export const renumberingText = (each: Renumbering): string =>
-  `change the ${idText(each)} of ${each.name} from ${each.from} to ${each.to}, also on the files in the home and the usual places`;
+  each.hasNoAccount
+    ? `change the ${idText(each)} ${each.from} to ${each.to} on the files of ${each.name} in the usual places, because it is somebody else's in this cluster`
+    : `change the ${idText(each)} of ${each.name} from ${each.from} to ${each.to}, also on the files in the home and the usual places`;
 
 /**
  * Returns the changes after which each of `users` has her ID on a machine, and nobody else has it. They must be made in order.

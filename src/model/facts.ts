@@ -56,6 +56,8 @@ export const factsShape = z
     versions: z.object({ slurm: safeText, k3s: safeText }).partial(),
     /** The UID of the account `slurm`. */
     slurmUid: count,
+    /** The highest UID or GID that this or an earlier cluster of the machine has given out. */
+    lastKnownId: count,
     /** Tailscale's stable ID of the device. */
     tailnetDevice: safeText,
     /** The last result of src/controllers/sites from before the agent started: the ID of a landmark, or empty. */

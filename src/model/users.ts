@@ -335,7 +335,7 @@ export function reusedId({ issued }: UserSettings, after: UserSettings): Refused
   );
 }
 
-/** Describes each ID that changes its owner. Only the backup of another cluster can do that. */
+/** Describes each ID that changes its owner. Only another cluster, or its backup, can have had it. */
 export const takenIds = ({ issued }: UserSettings, after: UserSettings): readonly string[] =>
   accountsIn(after)
     .filter(({ name, id }) => (issued[id] ?? name) !== name)

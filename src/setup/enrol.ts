@@ -19,14 +19,17 @@ import { batteryStates } from '../host/batteries.ts';
 import { textOf, textOrEmpty } from '../host/file-text.ts';
 import { entriesOf } from '../host/getent.ts';
 import { realHost } from '../host/host.ts';
+import { readKnownIds } from '../host/known-ids.ts';
 import { keepOriginal } from '../host/originals.ts';
 import { isInUse, joinPlanIn, placesOf, savePlan } from '../host/renumber.ts';
 import { succeeds } from '../host/run-checked.ts';
 import { agentUnit, hasDesktop, systemctl } from '../host/systemd.ts';
+import { setFormerClusterAside } from '../integrations/slurm/former-cluster.ts';
 import { tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
 import { consentFile, hasUfw, keepUfw, rulesFor } from '../integrations/ufw/ufw.ts';
 import { isPerson, type Renumbering, renumberingText } from '../model/accounts.ts';
 import type { Place } from '../model/file-plan.ts';
+import { retirementsFor } from '../model/former-ids.ts';
 import type { Kind } from '../model/tags.ts';
 import { type Finding, findingsOf, renumberingFor } from './checks.ts';
 import { addressTowards, describeCluster, inviteFix } from './contact.ts';
@@ -133,7 +136,10 @@ export class Enrolment {
       installer,
     });
     const machine = await inspect(host, dataDir, cluster, software);
-    const renumbering = renumberingFor(machine, cluster).changes;
+    const issued = [...(cluster?.users ?? []), ...(cluster?.reserved ?? [])];
+    // These come first, because an account of the machine may get one of their IDs next.
+    const retirements = retirementsFor(await readKnownIds(host), machine.accounts, issued);
+    const renumbering = [...retirements, ...renumberingFor(machine, cluster).changes];
     const disruptions = [
       ...(software.removals.length > 0
         ? [`replace ${software.removals.join(', ')} with the SLURM of ClusterOS`]
@@ -281,6 +287,10 @@ export class Enrolment {
     if (tailnet) await this.#keepOwner(tailnet.tag);
     // On the image, these units have been waiting since the boot, with the old settings.
     await systemctl(host, 'stop', agentUnit, 'wait-for-tailscale', 'tailscale-auth');
+    // A machine with a log only continues a setup that was interrupted.
+    const isNew = !(await host.listFolder(values.dataDir)).includes('log');
+    const formerQueue = isNew ? await setFormerClusterAside(host, Date.now()) : undefined;
+    if (formerQueue) say(`The jobs and the history of an earlier cluster are now in ${formerQueue}.`);
     await savePlan(host, joinPlanIn(dirname(values.clusterKey)), renumbering);
     if (await hasUfw(host)) await this.#openUfw();
     if (invitation)

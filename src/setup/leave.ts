@@ -15,6 +15,7 @@ import { agentUnit, systemctl } from '../host/systemd.ts';
 import { aptGet, ask, installedOn, simulate } from '../integrations/apt/apt.ts';
 import { partOf } from '../integrations/apt/guarded.ts';
 import { Installer } from '../integrations/apt/install.ts';
+import { setFormerClusterAside } from '../integrations/slurm/former-cluster.ts';
 import { automaticFolder } from '../model/backup.ts';
 import { copiesFolder, formerFolder, sharedFolder } from '../model/home.ts';
 import { scratchImage } from '../model/scratch.ts';
@@ -149,6 +150,7 @@ export async function undoSetup({ isLast, keepsPackages, say }: Departure): Prom
     run('cp', '--archive', '--no-target-directory', values.dataDir, `${saved}/data`);
     run('sync', '--file-system', saved);
   }
+  const queue = hasState ? await setFormerClusterAside(host, Date.now()) : undefined;
   await host.removeFile(values.clusterKey);
   run('rm', '-rf', '--one-file-system', '--', values.dataDir);
   // Until here, only the unit's failure shows that the member was removed.
@@ -165,5 +167,6 @@ export async function undoSetup({ isLast, keepsPackages, say }: Departure): Prom
           `${saved}: the cluster's key and state. A file from "clusterctl backup export" can be restored only with this key`,
         ]
       : [];
-  return [...(await placesOfFiles(isLast)), ...state];
+  const jobs = isLast && queue ? [`${queue}: the queue and the history of the jobs`] : [];
+  return [...(await placesOfFiles(isLast)), ...jobs, ...state];
 }

@@ -47,7 +47,12 @@ const localTypes = /^(ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay|hostfs)$/;
 const placesMax = 40;
 
 /** What this machine has for one account. */
-function layoutOf({ name, formerHome = '', also = [] }: Pick<Renumbering, 'name' | 'formerHome' | 'also'>) {
+function layoutOf({
+  name,
+  formerHome = '',
+  also = [],
+  hasNoAccount,
+}: Pick<Renumbering, 'name'> & Partial<Renumbering>) {
   const mounts = presentMounts();
   const entry = readFileSync('/etc/passwd', 'utf8')
     .split('\n')
@@ -77,8 +82,11 @@ function layoutOf({ name, formerHome = '', also = [] }: Pick<Renumbering, 'name'
   const named = also
     .map(place => place.replace(/(?<=.)\/+$/, ''))
     .filter(place => existsSync(place) && !clusterFolders.some(each => isWithin(place, each)));
+  // A cluster without shared storage has left its homes and projects here.
+  const leftBehind =
+    hasNoAccount && existsSync(sharedFolder) && !folders.includes(sharedFolder) ? [sharedFolder] : [];
   // Other machines may use a home on a file server with the old ID.
-  const changing = [...new Set([...usual.filter(isLocal), ...named])];
+  const changing = [...new Set([...[...usual, ...leftBehind].filter(isLocal), ...named])];
   const searchedLast = changing.includes('/') ? [] : [programsFolder];
   const local = real([...folders, ...searchedLast].filter(isLocal));
   return {
@@ -132,12 +140,11 @@ export async function findOwned({
 
 /** Records the files, changes the ID, and then changes their owner. Repeating it completes an interrupted change. */
 export async function renumber(change: InputOf<'renumber'>, work: Work): Promise<null> {
-  const { database, name, from, to } = change;
+  const { database, from, to } = change;
   const { homes, changing, search } = layoutOf(change);
   const searches = changing.map(place => [...search(place), ...testOf(change)]);
   await record(change, searches, work);
-  if (database === 'passwd') withoutHomes(homes, () => run(['usermod', '--uid', String(to), name]));
-  else run(['groupmod', '--gid', String(to), name]);
+  if (!change.hasNoAccount) changeAccount(change, homes);
   const owner = (id: number) => (database === 'passwd' ? `+${id}` : `:+${id}`);
   // With -execdir and --from, a user who swaps a folder for a link gains nothing.
   const chown = ['-execdir', 'chown', '--no-dereference', `--from=${owner(from)}`, owner(to), '{}', '+'];
@@ -157,6 +164,11 @@ export async function renumber(change: InputOf<'renumber'>, work: Work): Promise
   }
   if (problem) throw new Error(`some files keep their owner: ${problem}`);
   return null;
+}
+
+function changeAccount({ database, name, to }: Renumbering, homes: readonly string[]): void {
+  if (database === 'passwd') withoutHomes(homes, () => run(['usermod', '--uid', String(to), name]));
+  else run(['groupmod', '--gid', String(to), name]);
 }
 
 /** Afterwards, nothing else tells these files from those that had the new ID before. A second attempt adds to the record. */

@@ -12,6 +12,7 @@ import {
 } from '../../model/accounts.ts';
 import { isHere } from '../../model/drains.ts';
 import { shortfallOf } from '../../model/file-plan.ts';
+import { lastKnownId } from '../../model/former-ids.ts';
 import { homesFolder, isShared, storageInUse } from '../../model/home.ts';
 import { isSystemId, sshKeysMax } from '../../model/limits.ts';
 import { covers, type Grant } from '../../model/subordinate-ids.ts';
@@ -75,7 +76,8 @@ function nextFreeId(last: number, grants: readonly Grant[], isFree: (id: number)
 export async function planAdoption(admin: AdminContext, user: NewUser): Promise<AdoptionPlan> {
   const { name } = user;
   const view = admin.agent.view();
-  const { issued, lastId: given } = settingsIn(view);
+  const { issued, lastId } = settingsIn(view);
+  const given = Math.max(lastId, lastKnownId(view));
   // The validation of the settings explains what is wrong with the name.
   if (!accountName.safeParse(name).success)
     return { fields: {}, lastId: given, changes: [], disruptions: [] };

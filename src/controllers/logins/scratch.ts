@@ -16,6 +16,7 @@ import { loginTmpName, scratchFolder, scratchReadyFile } from '../../model/scrat
 import { parseStored } from '../../model/stored.ts';
 import type { InputOf } from '../../model/tasks.ts';
 import type { User } from '../../model/users.ts';
+import { setFormerScratchAside } from './former-scratch.ts';
 import {
   isAtLimit,
   isNearlyFull,
@@ -87,11 +88,12 @@ export class ScratchFolders {
   /** Gives each user her folder and her limit. @throws Error if somebody cannot use the scratch space */
   async keep(host: Host, users: readonly User[], nowMs: number): Promise<void> {
     const scratch = await scratchOf(host).ensure(nowMs);
+    const created = await this.#created(host);
+    await setFormerScratchAside(host, users, [...created.keys()]);
     const entries = await foldersAt(
       host,
       users.map(({ name }) => folderOf(name)),
     );
-    const created = await this.#created(host);
     const foreign: User[] = [];
     for (const user of users) {
       const entry = entries.get(folderOf(user.name));

@@ -5,10 +5,13 @@ import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import { isMounted } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
+import { noteIssued, readKnownIds } from '../../host/known-ids.ts';
 import { entriesAt } from '../../host/owners.ts';
 import { advancePlan, savePlan } from '../../host/renumber.ts';
 import { localGrants } from '../../host/subordinate-ids.ts';
 import { queuedJobs } from '../../integrations/slurm/controller/submitters.ts';
+import type { Facts } from '../../model/facts.ts';
+import { lastKnownId, namesIn, noKnownIds } from '../../model/former-ids.ts';
 import { isShared, projectsFolder, storageInUse } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import { oneLine } from '../../model/one-line.ts';
@@ -64,6 +67,11 @@ export function usersController({
   return {
     name: service,
     settings: settingsValidator(counterparts),
+    async facts(host): Promise<Facts> {
+      // The pass reports a file that cannot be read. It must not keep the agent from starting.
+      const { holders } = await readKnownIds(host).catch(() => noKnownIds);
+      return holders.length > 0 ? { lastKnownId: Math.max(...holders.map(({ id }) => id)) } : {};
+    },
     requests: adoptionRequests(listFile, currentView),
     async withdraw(host): Promise<string | undefined> {
       await markVerified(host, []);
@@ -95,7 +103,13 @@ const settingsValidator = (counterparts: Context['counterparts']): SettingsValid
   async validate(host, view, wanted, context) {
     const before = settingsIn(view);
     const system = await systemGroups(host);
-    const after = settingsFrom(wanted, before, name => system.includes(name));
+    const known = await readKnownIds(host);
+    const start = {
+      ...before,
+      lastId: Math.max(before.lastId, lastKnownId(view)),
+      rangeOwners: before.rangeOwners.length > 0 ? before.rangeOwners : known.rangeOwners,
+    };
+    const after = settingsFrom(wanted, start, name => system.includes(name));
     if ('refused' in after) return after;
     // A backup says whose files they are, and may have keys that 0.2.0 accepted although they are incomplete.
     const newcomerRefusal = async () =>
@@ -113,6 +127,7 @@ const settingsValidator = (counterparts: Context['counterparts']): SettingsValid
       ...warningsAbout(before, after),
       ...expiredBy(before, after, view.wallMs),
     ];
+    const everIssued = { ...before, issued: { ...namesIn(known), ...before.issued } };
     const { disruptions, plan } = await planRenumberings(view, counterparts, {
       users: context?.isRestored
         ? []
@@ -124,7 +139,11 @@ const settingsValidator = (counterparts: Context['counterparts']): SettingsValid
     return {
       settings: { ...after },
       changes,
-      disruptions: [...(await removalsIn(host, before, after)), ...takenIds(before, after), ...disruptions],
+      disruptions: [
+        ...(await removalsIn(host, before, after)),
+        ...takenIds(everIssued, after),
+        ...disruptions,
+      ],
       ...(plan.places.length > 0 && { plan }),
     };
   },
@@ -212,6 +231,7 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
   await matchSshKeys(host, await withSshKeys(host, await present())).catch(() => {});
   const problems: Problem[] = [];
   const noted = (error: unknown) => void problems.push(problemFrom(error));
+  await noteIssued(host, wanted).catch(noted);
   await reserveRange(host, true).catch(noted);
   await dropPlaceholders(host, wanted).catch(noted);
   const renumbering = await renumber(host, view.self.name, wanted.users, machine).catch(noted);
