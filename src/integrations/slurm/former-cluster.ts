@@ -1,7 +1,6 @@
 // Puts away what SLURM has kept for a cluster that this machine is no longer in. The next one would start its jobs, show its history,
 // and take its job IDs for its own.
 import type { Host } from '../../host/host.ts';
-import { hasNoProcess } from '../../host/pgrep.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { files, folders } from './names.ts';
 import { withdrawSlurm } from './withdraw.ts';
@@ -23,8 +22,8 @@ const notes = [folders.endedJobs, folders.gpuJobs, folders.missingFolders, files
  */
 export async function setFormerClusterAside(host: Host, wallMs: number): Promise<string | undefined> {
   await withdrawSlurm(host);
-  // A SLURM that still runs is the machine's own.
-  if (!(await hasNoProcess(host, '--exact', 'slurmctld|slurmd'))) return undefined;
+  // A configuration that is still there is that of the machine's own SLURM.
+  if ((await host.readFile(files.slurmConf)) !== undefined) return undefined;
   await runChecked(host, 'rm', ['-rf', '--one-file-system', '--', ...notes]);
   // Debian's package comes with an empty state folder.
   const hasState = (await host.listFolder(folders.state)).length > 0;
