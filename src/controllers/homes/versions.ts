@@ -12,7 +12,14 @@ import { messageOf } from '../../model/service-error.ts';
 import type { CopyStatus } from '../../model/statuses.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 import type { Replica } from './replica.ts';
-import { readSaved, removeSaved, removeVersions, saveVersions, type Versions } from './versions-file.ts';
+import {
+  readSaved,
+  removeSaved,
+  removeVersions,
+  type Saved,
+  saveVersions,
+  type Versions,
+} from './versions-file.ts';
 
 /** 4 MiB. A disk that has changed more is failing, and the standby then keeps its whole copy instead. */
 const blocksMax = 1024;
@@ -48,6 +55,14 @@ export async function noteDifferences(replica: Replica): Promise<readonly number
   return numbers;
 }
 
+/** The choice of a version that only the standby has counts once that copy serves. Until then, it must not let a resync begin. */
+async function savedFor({ host, volume, copy }: Replica): Promise<Saved> {
+  const { versions, choice } = await readSaved(host);
+  const isOfStandby = choice === volume.standby?.node && choice !== copy.node;
+  const isIncomplete = (versions?.missing.length ?? 0) > 0;
+  return { versions, choice: isOfStandby && isIncomplete ? undefined : choice };
+}
+
 export class KeptVersions {
   readonly #counterparts: Counterparts;
   /** For the report, as of the last call. */
@@ -61,7 +76,7 @@ export class KeptVersions {
 
   /** Whether a resync would lose no version. @throws ServiceError */
   async mayOverwriteStandby(replica: Replica): Promise<boolean> {
-    const { versions, choice } = await readSaved(replica.host);
+    const { versions, choice } = await savedFor(replica);
     this.heldBecause = choice === undefined ? await this.#save(replica, versions) : undefined;
     return this.heldBecause === undefined;
   }
@@ -72,7 +87,7 @@ export class KeptVersions {
     const state = await resource.device.state();
     const areEqual = isInSync(state) && state?.outOfSyncKib === 0;
     if (areEqual && (await resource.note())?.digests) await resource.remember({ digests: undefined });
-    const { versions, choice } = await readSaved(host);
+    const { versions, choice } = await savedFor(replica);
     if (choice === undefined) {
       const hasLostStandby = !volume.standby && versions !== undefined;
       if ((isInSync(state) && !areEqual) || hasLostStandby) await this.#save(replica, versions);

@@ -122,6 +122,8 @@ test('the standby keeps what cannot be saved until the choice, also after a rebo
   boot();
   host.programs.set('journalctl', () => ({}));
   assert.equal(await mayConnect(), false);
+  await saveChoice(host, 'b');
+  assert.equal(await mayConnect(), false, 'the failover to the chosen copy has not happened');
   await choose('a');
   assert.equal(await mayConnect(), true);
 });
