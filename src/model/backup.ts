@@ -84,15 +84,15 @@ const latestRecord = ({ serviceRecords }: Pick<ClusterView, 'serviceRecords'>, k
   serviceRecords.findLast(each => each.service === service && each.key === key);
 
 export const placeKey = 'place';
-/** `node` has the automatic backup, which began at `sinceMs`, and `from` has sent it there. `from` is empty if it has begun there. */
-const placeShape = z.object({ node: z.string(), from: z.string(), sinceMs: z.number() });
+/** `holder` has the automatic backup, which began at `sinceMs`, and `from` has sent it there. `from` is empty if it has begun there. */
+const placeShape = z.object({ holder: z.string(), from: z.string(), sinceMs: z.number() });
 
 /** Undefined before the first automatic backup. */
 export const placeIn = (view: ClusterView) => placeShape.safeParse(latestRecord(view, placeKey)?.fields).data;
 
 /** The member that has the automatic backup; undefined if there is none yet, or if it has been removed. */
 export const holderIn = (view: ClusterView): ViewNode | undefined =>
-  view.nodes.find(({ id }) => id === placeIn(view)?.node);
+  view.nodes.find(({ id }) => id === placeIn(view)?.holder);
 
 /** When the repository that is in use was chosen. The records of its results carry this value. */
 export const sinceMsIn = (view: ClusterView): number =>

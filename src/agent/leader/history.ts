@@ -27,6 +27,7 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
   'home.moved',
   'home.failed-over',
   'home.copy-damaged',
+  'backup.placed',
   'backup.failed',
   'backup.check-failed',
   'node.admitted',

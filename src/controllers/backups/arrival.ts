@@ -35,7 +35,7 @@ export class Arrival {
       if (passwordIn(view) === '') return 'waiting for the password';
       await host.ensureFolder(automaticFolder, { mode: 0o700 });
       const place = placeIn(view);
-      const isHolder = place?.node === view.self.id;
+      const isHolder = place?.holder === view.self.id;
       // The earlier backups are gone if they have given their room to the shared folders, and the cluster must learn that.
       if (isHolder && (!recordOf(view, 'done') || (await hasRepository(host, view)))) return undefined;
       const holder = isHolder || isHolderLost(view) ? undefined : holderIn(view);
@@ -53,7 +53,7 @@ export class Arrival {
           event: `${service}.placed`,
           message: `operation ${operation}: the automatic backup ${news} ${view.self.name}`,
           fields: {
-            node: view.self.id,
+            holder: view.self.id,
             from: from?.id ?? '',
             sinceMs: from && place ? place.sinceMs : Math.round(view.wallMs),
           },

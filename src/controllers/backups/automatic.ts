@@ -127,7 +127,7 @@ export function fateOf(view: ClusterView, name: string): 'never' | 'now' | 'when
   if (repository !== '') return 'when-old';
   if (!automatic || place?.from === view.self.id) return 'now';
   // Without a storage, it may be all that is left of the files.
-  return !place || place.node === view.self.id ? 'never' : 'when-old';
+  return !place || place.holder === view.self.id ? 'never' : 'when-old';
 }
 
 /** Deletes the repositories that this member no longer needs. */

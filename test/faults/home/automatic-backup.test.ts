@@ -98,6 +98,7 @@ step('a backup whose deletion was interrupted begins again by itself', async () 
   });
   await untilIdle();
   assert.match(await asRoot(admin, 'clusterctl backup list -o name'), /^\w+\n$/);
+  await untilOutput(admin, 'clusterctl events', /begins again, without the earlier ones/);
 });
 
 step(

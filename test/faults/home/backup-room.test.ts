@@ -21,7 +21,7 @@ step('the backup goes to the machine that has no copy, and a user restores from 
   );
 });
 
-step('a new copy gets the room of the backup, which then begins again', async t => {
+step('a new copy gets the room of the backup, which then begins again', async () => {
   // The backup takes all but 1 GiB beyond the system's 4. The agent measures it when it starts.
   await asRoot(
     c,

@@ -30,7 +30,7 @@ const record = (key: string, fields: object, hour = 2) => ({
   atMs: at(hour),
   fields: { sinceMs: 1, ...fields },
 });
-const heldBy = (node: string, from = '') => [record('place', { node, from }), record('done', {})];
+const heldBy = (node: string, from = '') => [record('place', { holder: node, from }), record('done', {})];
 const operation = (id: number, kind: string, node: string, outcome = 'running') =>
   ({ id, kind, node, outcome, service: kind }) as never;
 
