@@ -52,9 +52,11 @@ function isRefused(view: ClusterView, { token }: Assignment): boolean {
  */
 export function isShutOut(view: ClusterView, node: ViewNode, keptMs: number): boolean {
   const hasHeldBack = node.awayMs >= keptMs;
-  if (!knowsFences(node)) return hasHeldBack;
   const fence = fenceOf(view, node.id);
-  return fence !== undefined && (isClean(node, fence) || (hasHeldBack && isRefused(view, fence)));
+  if (fence) return isClean(node, fence) || (hasHeldBack && isRefused(view, fence));
+  // During the upgrade from 0.3.0, the member or the leader may know no fences.
+  const mayLead = view.nodes.filter(each => each.standing === 'voter' && isHere(each));
+  return hasHeldBack && ![node, ...mayLead].every(knowsFences);
 }
 
 /** The status of a service's exclusive role; empty while its holder is away. */
@@ -63,15 +65,21 @@ function holderStatus<Kind extends 'slurm' | 'k3s'>(view: ClusterView, kind: Kin
   return statusIn(holder && reportOf(view.nodes.filter(isHere), holder), kind);
 }
 
+function mayHaveJobs(view: ClusterView, { id, name }: ViewNode): boolean {
+  const isWorker = view.assignments.some(({ role, node }) => role === 'worker' && node === id);
+  return isWorker && !holderStatus(view, 'slurm').idleWorkers?.includes(name);
+}
+
+/** Like {@link isShutOut}. A member with jobs holds itself back only when their time is up, and its pods write until then. */
+export const arePodsShutOut = (view: ClusterView, node: ViewNode): boolean =>
+  isShutOut(view, node, Math.max(podsKeptMs, mayHaveJobs(view, node) ? jobsKeptMs(view) : 0));
+
 /** Only SLURM or Kubernetes ask for a fence, and only for a member that has work which they want to start elsewhere. */
 function needsFence(view: ClusterView, node: ViewNode): boolean {
-  const { lostWorkers = [], idleWorkers = [] } = holderStatus(view, 'slurm');
-  if (lostWorkers.includes(node.name)) return true;
+  if (holderStatus(view, 'slurm').lostWorkers?.includes(node.name)) return true;
   const { strandedOn = [] } = holderStatus(view, 'k3s');
-  const isWorker = view.assignments.some(each => each.role === 'worker' && each.node === node.id);
   // A fence ends the member's jobs too, so its pods wait for as long as it keeps those.
-  const mayHaveJobs = isWorker && !idleWorkers.includes(node.name);
-  return strandedOn.includes(node.name) && !isHere(node) && !mayHaveJobs;
+  return strandedOn.includes(node.name) && !isHere(node) && !mayHaveJobs(view, node);
 }
 
 export function decideFences(view: ClusterView): Decision[] {

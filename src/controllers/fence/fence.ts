@@ -7,6 +7,8 @@ import { decideFences, fenceOf, jobsKeptMs, podsKeptMs, service } from '../../mo
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { type ServiceReport, withProblems } from '../../model/report.ts';
 import { messageOf } from '../../model/service-error.ts';
+import { mayMemberRollBack } from '../../model/state/upgrade.ts';
+import { listed } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -90,18 +92,23 @@ class FenceRole implements RoleGroup {
   }
 
   /** A lab's own NFS server refuses nobody. So a member with runs lets the kernel stop its traffic there, unless a leader keeps confirming it. */
-  readonly #keepHold = async (host: Host, view: ClusterView): Promise<void> => {
+  readonly #keepHold = async (host: Host, view: ClusterView): Promise<Partial<ServiceReport> | undefined> => {
     const { nowMs } = this.#parts;
     const mounts = labMounts(await writableMounts(host));
-    if (mounts.length === 0) return await this.#hold.remove(host);
+    // The agent of 0.3.0 would neither renew the hold nor remove it.
+    if (mounts.length === 0 || mayMemberRollBack(view, view.self.id))
+      return void (await this.#hold.remove(host));
     const askedAtMs = nowMs();
     if ((await this.#presentFence()) === 'none') this.#confirmedAtMs = askedAtMs;
     const keptMs = await runsKeptMs(host, view);
-    if (keptMs === undefined) return await this.#hold.remove(host);
+    if (keptMs === undefined) return void (await this.#hold.remove(host));
     // The previous agent has left its countdown in the kernel.
-    if (this.#confirmedAtMs === undefined && (await this.#hold.exists(host))) return;
+    if (this.#confirmedAtMs === undefined && (await this.#hold.exists(host))) return undefined;
     const silentMs = nowMs() - (this.#confirmedAtMs ?? Number.NEGATIVE_INFINITY);
-    await this.#hold.after(host, mounts, keptMs - silentMs - holdMarginMs);
+    const leftMs = keptMs - silentMs - holdMarginMs;
+    await this.#hold.after(host, mounts, leftMs);
+    if (leftMs > 0) return undefined;
+    return { problems: [newProblem('held-back', { folders: listed(mounts.map(({ folder }) => folder)) })] };
   };
 }
 

@@ -1,10 +1,9 @@
 // Finds the NFS mounts to which the cluster's jobs write, and makes the kernel give up what it still has for their servers.
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { isWithin, type MountedTree, readMountedTrees } from '../../host/mounts.ts';
+import { type MountedTree, readMountedTrees } from '../../host/mounts.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { runUnconfined } from '../../host/systemd.ts';
-import { dataFolder, sharedFolder } from '../../model/folders.ts';
 import { isIpv4, serviceIp } from '../../model/home.ts';
 import { unexpected } from '../../model/service-error.ts';
 
@@ -24,17 +23,23 @@ function nfsMountOf({ folder, options }: MountedTree): NfsMount {
   return { folder, ip, port: Number(option('port')) || usualNfsPort, isOfMember: ip === serviceIp };
 }
 
-/** Those at /cluster and /cluster-data, and all others of the same servers, with which they share a connection. One for each file system. */
+/** A machine that runs from a server cannot do without it. */
+const systemFolders = ['/', '/usr', '/var'];
+
+/** One for each file system. Jobs can write to the lab's own mounts too, such as its /home. */
 export async function writableMounts(host: Host): Promise<readonly NfsMount[]> {
-  const trees = (await readMountedTrees(host)).filter(
-    ({ type, options }) => /^nfs4?$/.test(type) && options.includes('rw'),
+  const trees = (await readMountedTrees(host)).filter(({ type }) => /^nfs4?$/.test(type));
+  const needed = trees
+    .filter(({ folder }) => systemFolders.includes(folder))
+    .map(nfsMountOf)
+    .map(addressOf);
+  const writable = trees.filter(
+    each => each.options.includes('rw') && !needed.includes(addressOf(nfsMountOf(each))),
   );
-  const isOurs = ({ folder }: MountedTree) => folder === sharedFolder || isWithin(folder, dataFolder);
-  const servers = trees.filter(isOurs).map(nfsMountOf).map(addressOf);
-  const shared = trees.filter(each => servers.includes(addressOf(nfsMountOf(each))));
-  // A pod's own bind mounts disappear with it.
-  return [...Map.groupBy(shared, ({ device }) => device).values()].flatMap(same =>
-    same.slice(0, 1).map(first => nfsMountOf(same.find(isOurs) ?? first)),
+  // The shortest path is the mount itself, and not a pod's bind mount, which disappears with it.
+  const byLength = writable.toSorted((a, b) => a.folder.length - b.folder.length);
+  return [...Map.groupBy(byLength, ({ device }) => device).values()].flatMap(same =>
+    same.slice(0, 1).map(nfsMountOf),
   );
 }
 

@@ -40,6 +40,13 @@ export const roles = {
     fix: 'run "clusterctl member reboot {member} --force"',
     afterMs: recoveryMs,
   },
+  'held-back': {
+    severity: 'error',
+    text: 'programs that use {folders} wait, because this machine has no leader, and its jobs or pods may run elsewhere by now',
+    fix: 'reconnect the machine or the voters. To give up its jobs instead, reboot it',
+    explainedByAny: leaderless,
+    keepsFix: true,
+  },
   'role-moved': { severity: 'progress', text: '{role} has moved to another machine' },
   'stale-token': {
     severity: 'error',

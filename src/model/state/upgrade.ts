@@ -46,10 +46,10 @@ type Change = { readonly upgrade: Upgrade } | string;
 
 /** The steps during which a member can be rolled back. */
 const steps: readonly z.infer<typeof step>[] = ['install', 'reboot', 'check', 'confirm', 'rollback'];
-const isMemberUpgrading = ({ upgrade, nodes }: State) =>
-  Object.entries(upgrade?.members ?? {}).some(
-    ([id, each]) => Object.hasOwn(nodes, id) && steps.includes(each.step),
-  );
+export const mayMemberRollBack = ({ upgrade }: Pick<State, 'upgrade'>, id: string): boolean =>
+  steps.some(each => each === upgrade?.members[id]?.step);
+const isMemberUpgrading = (cluster: State) =>
+  Object.keys(cluster.nodes).some(id => mayMemberRollBack(cluster, id));
 const hasEnded = (upgrade: Upgrade | undefined) =>
   !upgrade || upgrade.state === 'done' || upgrade.state === 'aborted';
 

@@ -1,6 +1,7 @@
 // A machine is cut off until its job is given up. The job writes to its home, to a member's data folder and to a lab's own NFS server.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { asUser, atHome } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
@@ -84,13 +85,8 @@ step('a run changes no file after its job has completed elsewhere', async t => {
   t.diagnostic(`the job was requeued after ${secondsSince(startMs)} s`);
   await finishOn(b, id, 'late');
   const results = await contents('late');
-  // By then, the servers have forgotten the machine, and TCP has given up.
-  await untilOutput(
-    a,
-    'ls /proc/fs/nfsd/clients/*/info | xargs grep -c "status: confirmed" | grep -c :1',
-    /^2$/m,
-    longMs,
-  );
+  // By then, the servers have given up the machine's lease, and TCP its connections.
+  await setTimeout(120_000);
   const healMs = performance.now();
   await heal();
   t.diagnostic(

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { fenceController } from '../../../src/controllers/fence/fence.ts';
 import { writableMounts } from '../../../src/integrations/nfs/mounts.ts';
 import { StrandedJobs } from '../../../src/integrations/slurm/controller/stranded-jobs.ts';
-import { decideFences, isShutOut } from '../../../src/model/fence.ts';
+import { arePodsShutOut, decideFences, isShutOut } from '../../../src/model/fence.ts';
 import type { RoleStatus } from '../../../src/model/statuses.ts';
 import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
 import { readyReport } from '../../../src/reconcile/reconciler.ts';
@@ -69,13 +69,57 @@ test('a machine with the agent of 0.3.0 loses its jobs without a fence, which it
   assert.deepEqual([kinds(view), isShutOut(view, view.nodes[1] ?? assert.fail(), 60_000)], [[], true]);
 });
 
+test('a leader with the agent of 0.3.0 would never assign a fence, so jobs do not wait for one', () => {
+  const view = viewWith({});
+  const [a, b] = view.nodes as [ViewNode, ViewNode];
+  const withOldVoter = { ...view, nodes: [{ ...a, standing: 'voter', capabilities: [] } as const, b] };
+  assert.deepEqual([isShutOut(view, b, 60_000), isShutOut(withOldVoter, b, 60_000)], [false, true]);
+});
+
+test('the pods of a machine that was fenced early for its jobs wait until it has held itself back', () => {
+  const after = (awayMs: number, status: RoleStatus) => {
+    const view = viewWith(status, { awayMs }, fenced);
+    return arePodsShutOut(view, view.nodes[1] ?? assert.fail());
+  };
+  assert.deepEqual(
+    [after(121_000, {}), after(900_000, {}), after(121_000, { idleWorkers: ['b'] })],
+    [false, true, true],
+  );
+});
+
+test('a machine with a job and no leader says that it holds itself back, but leaves no hold to an older agent', async () => {
+  const passWith = async (change: object) => {
+    const host = new MemoryHost();
+    const scripts: string[] = [];
+    host.put('/proc/1/mountinfo', '1 1 0:1 / /home rw - nfs4 s:/ rw,addr=192.0.2.1\n');
+    host.programs.set('pgrep', () => ({}));
+    host.programs.set('nft', ([verb], _host, script) =>
+      verb === 'list' ? { exitCode: 1 } : { exitCode: scripts.push(script) && 0 },
+    );
+    const view = viewWith({}, {}, change);
+    const [role] = fenceController({
+      catchUp: async () => false,
+      view: async () => view,
+      nowMs: () => 0,
+    }).roleGroups;
+    const [report] = (await role?.pass(host, view)) ?? [];
+    return [report?.problems?.[0]?.code, scripts.length];
+  };
+  assert.deepEqual(await passWith({}), ['held-back', 1]);
+  assert.deepEqual(await passWith({ upgrade: { members: { a: { step: 'check' } } } }), [undefined, 0]);
+});
+
 /** Returns the second at which the controller first asks for a fence. */
-async function lostAtS(jobsAt: (second: number) => string, seconds: readonly number[]) {
+async function lostAtS(
+  jobsAt: (second: number) => string,
+  seconds: readonly number[],
+  b: Partial<ViewNode> = {},
+) {
   const [host, stranded] = [new MemoryHost(), new StrandedJobs()];
   host.programs.set('scontrol', () => ({ stdout: 'NodeName=b State=MIXED+DRAIN\n' }));
   for (const second of seconds) {
     host.programs.set('squeue', () => ({ stdout: jobsAt(second) }));
-    const { status } = await stranded.keep(host, viewWith({}, {}, clocksAt(1000 * second)));
+    const { status } = await stranded.keep(host, viewWith({}, b, clocksAt(1000 * second)));
     if (status && 'lostWorkers' in status && status.lostWorkers?.includes('b')) return second;
   }
   return undefined;
@@ -88,6 +132,7 @@ test('a silent machine keeps its jobs for 15 minutes, unless SLURM gives one of 
     `1 ada RUNNING\n2 ada ${second < atS ? 'RUNNING' : 'COMPLETING'}\n`;
   assert.equal(await lostAtS(cancelledAt(200), steadily), 200);
   assert.equal(await lostAtS(cancelledAt(20), steadily), 60);
+  assert.equal(await lostAtS(cancelledAt(20), steadily, { state: 'alive' }), 900, 'only slurmd is missing');
   assert.equal(await lostAtS(() => '', steadily), undefined);
 });
 
@@ -110,7 +155,7 @@ test('an agent that replays an old fence ends no job', async () => {
   }
 });
 
-test("only the servers that jobs write to count, with the owner's mounts of the same servers", async () => {
+test('each server that jobs can write to counts once, unless the machine itself runs from it', async () => {
   const host = new MemoryHost();
   const line = (device: number, folder: string, options: string) =>
     `1 1 0:${device} / ${folder} rw - nfs4 s:/ ${options}\n`;
@@ -120,12 +165,13 @@ test("only the servers that jobs write to count, with the owner's mounts of the 
       line(1, '/cluster', 'rw,port=649,addr=169.254.20.49') +
       line(2, '/cluster-data/scans', 'ro,addr=192.0.2.1') +
       line(3, '/cluster-data/results', 'rw,addr=192.0.2.2') +
-      line(4, '/mnt/same', 'rw,addr=192.0.2.2') +
+      line(4, '/home', 'rw,addr=192.0.2.4') +
+      line(6, '/', 'ro,addr=192.0.2.3') +
       line(5, '/mnt/other', 'rw,addr=192.0.2.3'),
   );
   assert.deepEqual(await writableMounts(host), [
+    { folder: '/home', ip: '192.0.2.4', port: 2049, isOfMember: false },
     { folder: '/cluster', ip: '169.254.20.49', port: 649, isOfMember: true },
     { folder: '/cluster-data/results', ip: '192.0.2.2', port: 2049, isOfMember: false },
-    { folder: '/mnt/same', ip: '192.0.2.2', port: 2049, isOfMember: false },
   ]);
 });

@@ -3,7 +3,7 @@
 
 import type { Host } from '../../../host/host.ts';
 import { isHere } from '../../../model/drains.ts';
-import { isShutOut, podsKeptMs } from '../../../model/fence.ts';
+import { arePodsShutOut } from '../../../model/fence.ts';
 import { hasJoined } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
 import { reportListMax } from '../../../model/limits.ts';
@@ -265,7 +265,7 @@ export class Coordinator implements RoleGroup {
   /** A pod is replaced in a StatefulSet, or on its volume, only once its kubelet has confirmed the end. An absent machine never does. */
   async #forgetLostPods(view: ClusterView, node: KubeNode, member: ViewNode): Promise<void> {
     const isLong = member.state === 'dead' && node.leaseAgeMs >= lostWaitMs;
-    const isHarmless = isShutOut(view, member, podsKeptMs);
+    const isHarmless = arePodsShutOut(view, member);
     for (const pod of (await this.#kube.podsOn(node.name)).filter(({ leaving }) => leaving)) {
       if (isHarmless || (isLong && !pod.hasClaims)) await this.#kube.forgetPod(pod);
       else if (pod.hasClaims) this.#strandedOn.add(member.name);

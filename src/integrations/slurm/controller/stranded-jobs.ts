@@ -50,10 +50,8 @@ function silenceAfter(before: Silence | undefined, jobs: readonly JobOnNode[], n
 }
 
 /** A job that was cancelled or has timed out meanwhile still runs there, and its owner may submit it again at any time. */
-function isLost({ observedMs, ending }: Silence, jobs: readonly JobOnNode[], keptMs: number): boolean {
-  const hasGivenUp = jobs.some(({ id, isEnding }) => isEnding && !ending.includes(id));
-  return observedMs >= (hasGivenUp ? gapMs : keptMs);
-}
+const hasGivenUp = ({ ending }: Silence, jobs: readonly JobOnNode[]) =>
+  jobs.some(({ id, isEnding }) => isEnding && !ending.includes(id));
 
 export class StrandedJobs {
   /** By the ID of the member. */
@@ -73,7 +71,9 @@ export class StrandedJobs {
       }
       const silence = silenceAfter(this.#silences.get(member.id), jobs, view.nowMs);
       const isFenced = fenceOf(view, member.id) !== undefined;
-      const isDue = isLost(silence, jobs, jobsKeptMs(view));
+      // On a member that only lacks its slurmd, jobs also end by themselves.
+      const isUrgent = !isHere(member) && hasGivenUp(silence, jobs);
+      const isDue = silence.observedMs >= (isUrgent ? gapMs : jobsKeptMs(view));
       if ((isFenced || isDue) && isShutOut(view, member, jobsKeptMs(view))) {
         await setDown(host, node, 'the machine has lost its jobs');
         continue;
