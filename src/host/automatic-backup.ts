@@ -1,12 +1,22 @@
 // The room that the automatic backup has on the system disk. It gives that up when a copy of the shared folders needs it.
-import { automaticFolder } from '../model/backup.ts';
+import { createHash } from 'node:crypto';
+import { automaticFolder, automaticSecret } from '../model/backup.ts';
+import { type ClusterView, secretText } from '../model/view.ts';
 import type { Host } from './host.ts';
 import { runChecked } from './run-checked.ts';
 
 /** Enough for a million files on a spinning disk. */
 const timeoutMs = 600_000;
 
-export async function backupBytes(host: Host, folder = automaticFolder): Promise<number> {
+/** The folder is named after the random password, so that a cluster never finds a repository that it cannot open. */
+export function automaticRepository(view: ClusterView): string {
+  const name = createHash('sha256').update(secretText(view, automaticSecret)).digest('hex').slice(0, 12);
+  return `${automaticFolder}/${name}`;
+}
+
+/** An earlier cluster's repository does not count, because it is never deleted. */
+export async function backupBytes(host: Host, view: ClusterView): Promise<number> {
+  const folder = automaticRepository(view);
   if ((await host.listFolder(folder)).length === 0) return 0;
   const output = await runChecked(host, 'du', ['--summarize', '--block-size=1', folder], {
     timeoutMs,
@@ -21,10 +31,4 @@ export async function deleteRepository(host: Host, folder: string): Promise<void
   // Without this file, what an interruption leaves is not taken for a repository.
   await host.removeFile(`${folder}/config`);
   await runChecked(host, 'rm', ['-rf', '--one-file-system', folder], { timeoutMs });
-}
-
-/** @throws ServiceError */
-export async function deleteBackups(host: Host): Promise<void> {
-  for (const name of await host.listFolder(automaticFolder))
-    await deleteRepository(host, `${automaticFolder}/${name}`);
 }

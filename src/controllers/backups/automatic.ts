@@ -1,16 +1,15 @@
 // The repository of the automatic backup on this member: its room, its move from another member, and its end.
-import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
-import { backupBytes, deleteRepository } from '../../host/automatic-backup.ts';
+import { automaticRepository, backupBytes, deleteRepository } from '../../host/automatic-backup.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { fromPieces, pieceOf } from '../../host/pieces.ts';
 import { tryRun } from '../../host/run-checked.ts';
 import { systemReserveOf } from '../../integrations/drbd/image.ts';
-import { automaticFolder, automaticSecret, isAutomatic, placeIn, settingsIn } from '../../model/backup.ts';
+import { automaticFolder, isAutomatic, placeIn, recordOf, settingsIn } from '../../model/backup.ts';
 import { bytesMaxOf, type Offer } from '../../model/backup-place.ts';
 import type { Bound } from '../../model/tasks.ts';
-import { type ClusterView, secretText, type ViewNode } from '../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Counterparts, RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -20,12 +19,6 @@ const answerTimeoutMs = 30_000;
 const unusedLifeMs = 7 * 86_400_000;
 const draftSuffix = '.new';
 const repositoryFile = /^(config|[0-9a-f]{64})$/;
-
-/** The folder is named after the random password, so that a cluster never finds a repository that it cannot open. */
-export function automaticRepository(view: ClusterView): string {
-  const name = createHash('sha256').update(secretText(view, automaticSecret)).digest('hex').slice(0, 12);
-  return `${automaticFolder}/${name}`;
-}
 
 export const hasRepository = async (host: Host, view: ClusterView) =>
   (await host.listFolder(automaticRepository(view))).includes('config');
@@ -44,7 +37,7 @@ async function roomOn(host: Host, view: ClusterView): Promise<Offer & { readonly
   const roomBytes = await host.roomIn(disk);
   if (!size || roomBytes === undefined) throw new Error(`cannot measure the free space in ${disk}`);
   const reserveBytes = systemReserveOf(size.bytes);
-  const usedBytes = await backupBytes(host, automaticRepository(view));
+  const usedBytes = await backupBytes(host, view);
   return { usedBytes, spareBytes: Math.max(0, roomBytes - reserveBytes), reserveBytes };
 }
 
@@ -124,7 +117,8 @@ export function fateOf(view: ClusterView, name: string): 'never' | 'now' | 'when
   if (name !== basename(automaticRepository(view))) return 'never';
   const { repository, automatic } = settingsIn(view);
   const place = placeIn(view);
-  if (repository !== '') return 'when-old';
+  // The repository that replaces it may never have worked.
+  if (repository !== '') return recordOf(view, 'done') ? 'when-old' : 'never';
   if (!automatic || place?.from === view.self.id) return 'now';
   // Without a storage, it may be all that is left of the files.
   return !place || place.holder === view.self.id ? 'never' : 'when-old';

@@ -1,5 +1,6 @@
 // The steps of a backup (src/operations/backup.ts) on the member that makes it. Each is a task, and its result goes into the cluster state.
 import { dirname } from 'node:path';
+import { automaticRepository } from '../../host/automatic-backup.ts';
 import { textOrEmpty } from '../../host/file-text.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
@@ -37,7 +38,7 @@ import { sizeText } from '../../model/text.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Arrival } from './arrival.ts';
-import { automaticRepository, boundOn, clearRemains } from './automatic.ts';
+import { boundOn, clearRemains } from './automatic.ts';
 import { checkFailure, cutProblem, isCheckDue } from './schedule.ts';
 import { targetProblem } from './target.ts';
 

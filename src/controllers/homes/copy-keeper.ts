@@ -382,6 +382,6 @@ async function createImage({ host, view, volume, copy, isServer, image }: Replic
   await new Image(host, `${image.folder}.new`).delete();
   const former = isServer ? undefined : await reusableImage(host, view, copy.disk);
   if (former) return await image.adopt(former);
-  await needRoom(host, copy, volume.sizeGib);
+  await needRoom(host, view, copy, volume.sizeGib);
   await image.create(volume.sizeGib, isServer, creatorOf(view));
 }

@@ -43,7 +43,7 @@ export class CopyOffer {
     const { disk } = placeOn(view, view.self.id);
     const sizeGib = (await replicas.at(-1)?.image.sizeGib()) ?? 0;
     const ofDisk = await diskObstacle(host, disk);
-    const survey = await this.#recentSurvey(host, disk, view.nowMs);
+    const survey = await this.#recentSurvey(host, disk, view);
     const ofNetwork = isIpv4(view.self.ip) ? undefined : newProblem('no-ipv4');
     const obstacle = survey.obstacle ?? ofNetwork ?? ofDisk;
     if (obstacle) return { obstacle, sizeGib };
@@ -65,7 +65,8 @@ export class CopyOffer {
     };
   }
 
-  async #recentSurvey(host: Host, disk: string, nowMs: number): Promise<Survey> {
+  async #recentSurvey(host: Host, disk: string, view: ClusterView): Promise<Survey> {
+    const { nowMs } = view;
     const packagesVersion = await host.versionOf('/var/lib/dpkg/status');
     const inputs = [disk, packagesVersion, await hasOwnExports(host), await host.listFolder(automaticFolder)];
     const last = this.#survey;
@@ -76,7 +77,7 @@ export class CopyOffer {
       inputs,
       obstacle: await softwareObstacle(host),
       isSolidState: await isSolidState(host, disk),
-      backupGib: Math.floor((await backupBytes(host)) / 2 ** 30),
+      backupGib: Math.floor((await backupBytes(host, view)) / 2 ** 30),
     };
     return this.#survey;
   }

@@ -1,5 +1,5 @@
 // Reserves the space for a copy, and lets the volume grow.
-import { backupBytes, deleteBackups } from '../../host/automatic-backup.ts';
+import { automaticRepository, backupBytes, deleteRepository } from '../../host/automatic-backup.ts';
 import type { Host } from '../../host/host.ts';
 import { runUnconfined } from '../../host/systemd.ts';
 import { isComparing, isInSync } from '../../integrations/drbd/drbd.ts';
@@ -17,12 +17,12 @@ export const hasRoom = async (host: Host, { disk }: Copy, gib: number) =>
   (await spareGib(host, disk)) + 1 >= gib;
 
 /** The automatic backup gives way, if that is enough. It then begins again with what is left. @throws ServiceError */
-export async function needRoom(host: Host, copy: Copy, gib: number): Promise<void> {
+export async function needRoom(host: Host, view: ClusterView, copy: Copy, gib: number): Promise<void> {
   if (await hasRoom(host, copy, gib)) return;
-  const backupGib = copy.disk === '' ? (await backupBytes(host)) / 2 ** 30 : 0;
+  const backupGib = copy.disk === '' ? (await backupBytes(host, view)) / 2 ** 30 : 0;
   if (!(await hasRoom(host, copy, gib - backupGib)))
     throw new ServiceError(newProblem('copy-no-room', { gib }));
-  await deleteBackups(host);
+  await deleteRepository(host, automaticRepository(view));
 }
 
 /** Growing would create an empty file in the place of a deleted one. @throws ServiceError */
@@ -43,7 +43,7 @@ export async function grow(
 ): Promise<boolean> {
   await needData(image, view);
   const imageGib = await image.sizeGib();
-  if (imageGib < volume.sizeGib) await needRoom(host, copy, volume.sizeGib - imageGib);
+  if (imageGib < volume.sizeGib) await needRoom(host, view, copy, volume.sizeGib - imageGib);
   if (Math.min(imageGib, await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
   if (!isServer) return false;
   const state = await resource.device.state();

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { automaticRepository, fateOf } from '../../../src/controllers/backups/automatic.ts';
+import { fateOf } from '../../../src/controllers/backups/automatic.ts';
 import { backupsController } from '../../../src/controllers/backups/backups.ts';
 import { isBackupDue } from '../../../src/controllers/backups/schedule.ts';
 import { needRoom } from '../../../src/controllers/homes/growth.ts';
+import { automaticRepository } from '../../../src/host/automatic-backup.ts';
 import { escapedPath, rawOf, unescapedPath } from '../../../src/host/raw-paths.ts';
 import { automaticFolder } from '../../../src/model/backup.ts';
 import { choosePlace, leavingHolder } from '../../../src/model/backup-place.ts';
@@ -152,9 +153,10 @@ test('a repository is deleted at once only if it has moved or was turned off', (
   const moved = { serviceRecords: heldBy('c', 'a') };
   assert.deepEqual([fate(moved), fate({}, { automatic: false })], ['now', 'now']);
   assert.deepEqual(
-    [fate({ serviceRecords: heldBy('c') }), fate({}, { repository: '/mnt/b' })],
+    [fate({ serviceRecords: heldBy('c') }), fate({}, { repository: '/mnt/b', sinceMs: 1 })],
     ['when-old', 'when-old'],
   );
+  assert.equal(fate({}, { repository: '/mnt/b', sinceMs: 2 }), 'never', 'its replacement has not worked yet');
   const isRestoring = { ...moved, operations: [operation(1, 'backup', 'a')] };
   for (const more of [{}, { serviceRecords: [] }, { settings: {} }, isRestoring])
     assert.equal(fate(more), 'never');
@@ -166,13 +168,15 @@ test('the backup gives its room to a copy of the shared folders, but only if tha
       sizeOf: async () => ({ bytes: 100 * gib, freeInodeShare: 1 }),
       roomIn: async () => 30 * gib,
     });
-    host.put(`${automaticFolder}/abc/config`, '');
+    const earlier = `${automaticFolder}/abc/config`;
+    for (const each of [earlier, `${automaticRepository(lab())}/config`]) host.put(each, '');
     host.programs.set('du', () => ({ stdout: `${20 * gib}\t${automaticFolder}\n` }));
     host.programs.set('rm', () => ({}));
-    const hasRoom = await needRoom(host, { disk: '' } as never, neededGib).then(
+    const hasRoom = await needRoom(host, lab(), { disk: '' } as never, neededGib).then(
       () => true,
       () => false,
     );
+    assert.ok(host.files.has(earlier), "an earlier cluster's backup stays");
     return [hasRoom, host.commands.some(each => each.startsWith('rm '))];
   };
   assert.deepEqual(await Promise.all([20, 40, 50].map(isDeletedFor)), [
