@@ -49,7 +49,11 @@ export function controllerMaintenance(parts: {
     },
     { what: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
     { what: 'cannot release the resources of ended jobs', run: endedAllocations(counterparts) },
-    { what: 'cannot check whether jobs ran twice', run: new RepeatedJobs(counterparts, record).run },
+    {
+      what: 'cannot check whether jobs ran twice',
+      warns: 'slurm-upkeep',
+      run: new RepeatedJobs(counterparts, record).run,
+    },
     {
       what: 'a failover would lose new jobs, because the queue cannot be copied',
       warns: 'slurm-upkeep',

@@ -113,6 +113,9 @@ export class RepeatedJobs {
   }
 }
 
+/** In characters of up to three bytes. */
+const commentKeptMax = 300;
+
 /**
  * SLURM can only requeue a job that runs or has ended, and cancelling it first would fail the jobs that depend on it. So prolog.sh finds
  * this mark at the next start, and requeues the job before its script runs. A job that must not be requeued waits for its owner.
@@ -122,45 +125,43 @@ async function mark(host: Host, { id, task, comment, restarts, mayRequeue }: Que
   if (comment.endsWith(text)) return;
   const hasEnded = /invalid job id|already (done|finished)/i;
   if (!mayRequeue) await scontrol(host, ['uhold', labelOf(id, task)], hasEnded);
-  const marked = [comment, text].filter(Boolean).join('; ');
+  // job_submit.lua refuses a long comment, also from root.
+  const marked = [comment.slice(0, commentKeptMax), text].filter(Boolean).join('; ');
   await scontrol(host, ['update', `jobid=${labelOf(id, task)}`, `comment=${marked}`], hasEnded);
 }
 
-/** The texts of users come last. */
-const fields =
-  'JobID ArrayJobID ArrayTaskID UserID UserName State SubmitTime StartTime RestartCnt Requeue Comment Name';
 /** Enough for a full queue. */
-const outputMax = 32 * 2 ** 20;
+const outputMax = 64 * 2 ** 20;
+
+async function listed(host: Host, fields: string, ...args: readonly string[]) {
+  const { records, isTruncated } = await namedJobRecords(
+    host,
+    fields.split(' '),
+    ['--states=all', ...args],
+    outputMax,
+  );
+  if (isTruncated) throw errorFrom('listing the jobs', 'too many jobs');
+  return records;
+}
 
 async function queueOn(host: Host): Promise<readonly Queued[]> {
-  const args = ['--states=all', '--array'];
-  const { records, isTruncated } = await namedJobRecords(host, fields.split(' '), args, outputMax);
-  if (isTruncated) throw errorFrom('listing the jobs', 'too many jobs');
-  return records.map(
-    ([
-      id,
-      array,
-      task = '',
-      uid,
-      user = '',
-      state,
-      submitS,
-      startS,
-      restarts,
-      requeue,
-      comment,
-      ...name
-    ]) => ({
+  const fields = 'JobID ArrayJobID ArrayTaskID UserID UserName State SubmitTime StartTime RestartCnt Requeue';
+  const tasks = await listed(host, fields, '--array');
+  // With --array, one submission could repeat its long texts for 20,000 tasks. Those that wait share the ID of their array.
+  const texts = new Map((await listed(host, 'JobID Comment Name')).map(([id, ...rest]) => [id, rest]));
+  return tasks.map(([id, array, task = '', uid, user = '', state, submitS, startS, restarts, requeue]) => {
+    const [comment = '', ...name] = texts.get(id) ?? [];
+    return {
       ...(/^\d+$/.test(task) ? { id: Number(array), task: Number(task) } : { id: Number(id) }),
       uid: Number(uid),
       user,
       name: name.join(' '),
-      comment: comment === '(null)' ? '' : (comment ?? ''),
+      comment: comment === '(null)' ? '' : comment,
       isPending: state === 'PENDING',
       submitS: Number(submitS),
       startS: Number(startS) || 0,
       restarts: Number(restarts),
       mayRequeue: requeue === '1',
-    }),
-  );
+    };
+  });
 }

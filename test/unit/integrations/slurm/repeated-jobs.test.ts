@@ -66,23 +66,13 @@ async function restored(...queue: Queued[]) {
   host.run = async (program, args, options) => {
     if (program !== 'squeue') return run(program, args, options);
     const end = options?.env?.SQUEUE_FORMAT2?.split(':').at(-1);
-    const lines = queue.map(job => {
+    const lines = queue.map((job, rawId) => {
       const { id, uid, user, submitS, startS, restarts, comment, name } = job;
       const state = job.isPending ? 'PENDING' : 'RUNNING';
-      const words = [
-        id,
-        id,
-        job.task ?? 'N/A',
-        uid,
-        user,
-        state,
-        submitS,
-        startS,
-        restarts,
-        Number(job.mayRequeue),
-        comment || '(null)',
-        name,
-      ];
+      const jobId = job.task === undefined ? id : 1000 + rawId;
+      const words = args.includes('--array')
+        ? [jobId, id, job.task ?? 'N/A', uid, user, state, submitS, startS, restarts, Number(job.mayRequeue)]
+        : [jobId, comment || '(null)', name];
       return `${words.join('\x1f')}${end}\n`;
     });
     return { exitCode: 0, stdout: lines.join(''), stderr: '' };
@@ -126,6 +116,12 @@ test('scheduling waits for a machine that is alive, and resumes after its jobs a
   assert.deepEqual(await passAt(62), [marking, resuming]);
   assert.deepEqual(listed(), ['12_7']);
   assert.ok(host.text(files.controllerConf).startsWith(conf));
+});
+
+test('the longest comment leaves room for the mark', async () => {
+  const { borea, passAt } = await restored({ ...task, comment: 'x'.repeat(1024) });
+  borea.answer = [start];
+  assert.deepEqual(await passAt(20), [marking.replace('comment=', `comment=${'x'.repeat(300)}; `), resuming]);
 });
 
 test('a machine that never answers stops the jobs for only two minutes', async () => {
