@@ -132,7 +132,9 @@ program
   .description("Give up this laptop's jobs")
   .action(async () => {
     const { beforeSleep } = await import('../controllers/fence/sleep.ts');
-    await beforeSleep((await import('../host/host.ts')).realHost());
+    const { realHost } = await import('../host/host.ts');
+    await beforeSleep(realHost()).catch((error: Error) => Promise.reject(new StartError(error.message)));
+    await endProcess();
   });
 
 program

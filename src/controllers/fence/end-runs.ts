@@ -39,7 +39,7 @@ export async function dropCache(host: Host, mounts: readonly NfsMount[]): Promis
     });
   if (!(await failUntil(() => haveRunsEnded(host)))) throw unexpected('some killed programs do not end');
   if (mounts.length === 0) return;
-  // Pages that were changed through mmap(2) can outlast their program.
+  // Pages can outlast their program if it has used mmap(2), or if the server has delegated the file.
   let isSynced = false;
   const syncing = succeeds(host, 'sync', [], { timeoutMs: syncTimeoutMs }).then(hasSucceeded => {
     isSynced = hasSucceeded;

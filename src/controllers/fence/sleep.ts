@@ -1,6 +1,7 @@
 // A laptop gives up its jobs before it sleeps. Its clocks stand still meanwhile, so no hold would have begun when it wakes.
 import { confMark } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { succeeds } from '../../host/run-checked.ts';
 import { keepUnits } from '../../host/systemd.ts';
 import { agentProgram } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
@@ -14,7 +15,7 @@ import { sleepUnit } from '../../reconcile/work-ban.ts';
 import { dropCache, endRuns, haveRunsEnded } from './end-runs.ts';
 
 /** With a network, the killed programs have written their files by then. The owner's own requests need not fail in that case. */
-const flush = { timeoutMs: 3000, pollMs: 100 };
+const flush = { timeoutMs: 5000, pollMs: 100 };
 
 /** The unit stays active until the laptop is awake again (systemd.special(7), sleep.target). It sleeps even if the command fails. */
 const unitTexts = {
@@ -28,7 +29,7 @@ StopWhenUnneeded=yes
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=-${agentProgram.join(' ')} before-sleep
-TimeoutStartSec=30
+TimeoutStartSec=60
 `,
   '/run/systemd/system/sleep.target.d/clusteros.conf': `${confMark}\n[Unit]\nWants=${sleepUnit}\n`,
 };
@@ -49,7 +50,9 @@ export async function beforeSleep(host: Host): Promise<void> {
   if ((await hasNoJobSteps(host)) && !(await hasNfsPods(host))) return;
   const name = await runningName(host);
   await endRuns(host);
-  const hasFlushed = await waitUntil(host, flush, () => haveRunsEnded(host));
+  const haveEnded = await waitUntil(host, flush, () => haveRunsEnded(host));
+  // A program does not wait for a file that its server has delegated to this machine.
+  const hasFlushed = haveEnded && (await succeeds(host, 'sync', [], flush));
   if (!hasFlushed) await dropCache(host, await writableMounts(host));
   if (name !== undefined) await giveUpJobs(host, name);
 }

@@ -22,9 +22,9 @@ let nas: Host;
 
 const foldersOf = (name: string) => places.map(place => `${place}/${name}`);
 const stateOf = (id: string) => `squeue -h -t all -j ${id} -o '%T %N'`;
-/** Every byte and every time of change, as a machine that was never cut off sees them. */
+/** As a machine that was never cut off sees them. The times do not count: a server sets them itself when it revokes a delegation. */
 const contents = (name: string) =>
-  atHome(b, `find ${foldersOf(name).join(' ')} -type f -printf '%p %C@ ' -exec cat {} ';' | sort`);
+  atHome(b, `find ${foldersOf(name).join(' ')} -type f -printf '\\n%p ' -exec cat {} ';' | sort`);
 
 /** Resolves with the ID once the first run writes on the victim. */
 async function startJob(name: string): Promise<string> {
