@@ -7,6 +7,7 @@ import { startKeeping } from '../../../../src/integrations/slurm/unsaved-jobs/gu
 import type { RecoveredJob } from '../../../../src/integrations/slurm/unsaved-jobs/job-records.ts';
 import { offerUnrecorded } from '../../../../src/integrations/slurm/unsaved-jobs/resubmit.ts';
 import { setAside, unrecordedIds } from '../../../../src/integrations/slurm/unsaved-jobs/set-aside.ts';
+import { openModeVariable } from '../../../../src/model/containers.ts';
 import { MemoryHost } from '../../host/memory-host.ts';
 import { environmentBytes, jobStateBytes } from './state-files.ts';
 
@@ -64,9 +65,9 @@ class Machine {
   }
 
   /** Submits a job that slurmctld does not save. `lines` are further lines of the recorded submission. */
-  job(id: number, lines = 'name=x\n', user = 5): string {
+  job(id: number, lines = 'name=x\n', user = 5, variables = ['SLURM_OPEN_MODE=a']): string {
     const folder = `${state}/hash.${id % 10}/job.${id}`;
-    const environment = [`CLUSTEROS_REQUEST=${nameOf(id)}`, 'SECRET=s3cret', 'SLURM_OPEN_MODE=a'];
+    const environment = [`CLUSTEROS_REQUEST=${nameOf(id)}`, 'SECRET=s3cret', ...variables];
     this.#put(`${folder}/script`, Buffer.from('#!/bin/sh\n\0'));
     this.#put(`${folder}/environment`, environmentBytes(environment));
     const head = `request=${nameOf(id)}\nuser_id=${user}\ngroup_id=60\nuser_name=games\n`;
@@ -146,6 +147,18 @@ test('a job is resubmitted in the next pass if the lookup of its owner times out
   programs.set('getent', getent);
   await machine.offer();
   assert.deepEqual(machine.reported, [{ formerId: 5, id: 10_001, user: 'games', name: 'x', note: '' }]);
+});
+
+test('a resubmitted job keeps its own --open-mode, and gets none from the job that has submitted it', async () => {
+  const machine = new Machine(4);
+  for (const [at, mode] of ['a', 't', 'default'].entries())
+    machine.job(5 + at, undefined, undefined, ['SLURM_OPEN_MODE=a', `${openModeVariable}=${mode}`]);
+  await setAside(machine.host);
+  await machine.offer();
+  assert.deepEqual(
+    machine.submissions.map(({ args }) => args.find(each => each.startsWith('--open-mode'))),
+    ['--open-mode=append', '--open-mode=truncate', undefined],
+  );
 });
 
 test('each job is resubmitted once with its script and environment, and its files are deleted after the new job is saved', async () => {
