@@ -30,12 +30,7 @@ step('a new copy gets the room of the backup, which then begins again', async ()
   await waitForHealthy(a);
   await asRoot(a, 'clusterctl member remove node-b --force --yes --timeout 8m');
   await asRoot(c, `ls /srv/clusteros/home-*/files.img; ! test -e ${automaticFolder}/*/filler`);
-  t.diagnostic(
-    await untilOutput(
-      a,
-      'clusterctl events',
-      /begins again, without the earlier ones.*backup \w+ has \d+ files/s,
-    ),
-  );
+  await untilOutput(a, 'clusterctl events', /begins again, without the earlier ones/);
+  await untilOutput(a, 'clusterctl backup list -o name', /^\w+\n$/);
   await waitForHealthy(a);
 });
