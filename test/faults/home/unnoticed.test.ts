@@ -3,14 +3,17 @@ import assert from 'node:assert/strict';
 import { asUser, atHome } from '../../harness/cluster/cluster.ts';
 import { addDisk } from '../../harness/cluster/data-folders.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { boot, shutDown } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
 
 const step = journey(missingForKernel());
 const sets = '/cluster-data/sets';
 const image = '$(echo /srv/clusteros/home-*/files.img)';
+let lab: Lab;
 let a: Host;
 let b: Host;
 
@@ -28,7 +31,8 @@ async function lockOn(host: Host): Promise<() => Promise<unknown>> {
 }
 
 step("flock on a data folder's own machine excludes the other one, and the other way round", async () => {
-  [a, b] = (await startCluster({ ...storageLab, hosts: 2, members: 2 })).hosts as [Host, Host];
+  lab = await startCluster({ ...storageLab, hosts: 2, members: 2 });
+  [a, b] = lab.hosts as [Host, Host];
   await asRoot(
     a,
     `${addDisk('/mnt/raid')}; install -o ada /dev/null /mnt/raid/lock; chown ada /mnt/raid
@@ -118,3 +122,34 @@ step('a standby with more differences than can be saved stays disconnected until
   await waitForHealthy(b);
   assert.equal(await firstLineAt(b, sector), 'rot\n');
 });
+
+step(
+  "the server's version, and what its own programs have written to a data folder, outlast its shutdown",
+  async () => {
+    await atHome(b, 'seq 9000 | dd of=paper conv=fsync status=none');
+    await asRoot(a, 'clusterctl home data add sets node-a:/mnt/raid --yes');
+    const sector = await rot('paper');
+    await untilOutput(a, 'cat /run/clusteros-home/volume/differences/versions.json', /"inode_\d+_data,\d+"/);
+    // This writes once more when it is told to end.
+    const writer = `exec >${sets}/log; trap "sleep 3; echo last; exit" TERM; echo first; while sleep 1; do :; done`;
+    await asRoot(
+      a,
+      `systemd-run --quiet --property=After=systemd-user-sessions.service --property=KillMode=mixed bash -c '${writer}'`,
+    );
+    await untilOutput(a, `cat ${sets}/log`, /^first/);
+    await shutDown(lab, a);
+    await boot(lab, a);
+    assert.equal(await asRoot(a, 'cat /mnt/raid/log'), 'first\nlast\n');
+    await untilOutput(a, 'cat /proc/drbd', /ds:UpToDate\/UpToDate.*oos:0/s, 300_000);
+    assert.equal(await firstLineAt(a, sector), '1\n');
+    await untilOutput(
+      b,
+      'clusterctl home use-copy node-a --dry-run',
+      /overwrite 4 KiB of the version of node-b/,
+    );
+    await asRoot(b, 'clusterctl home use-copy node-a --yes --timeout 5m');
+    for (const host of [a, b]) assert.equal(await firstLineAt(host, sector), 'rot\n');
+    await waitForHealthy(b);
+    assert.equal(await atHome(a, `cat ${sets}/log`), 'first\nlast\n');
+  },
+);
