@@ -4,6 +4,8 @@
 : "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${verified:?}" "${refusal_mark:?}"
 : "${missing_folders:?}" "${namespace_conf:?}" "${untraceable:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
+# Prints 12_7 for a task. The last one has the ID of its whole array, whose finished tasks must not be requeued with it.
+own_id() { squeue --noheader --jobs "$SLURM_JOB_ID" --Format JobID,JobArrayID:40 | awk -v id="$SLURM_JOB_ID" '$1 == id { print $2 }'; }
 # Only a failure keeps the job from starting. SLURM then drains the node, which the agent undoes when it finds a recent mark.
 refuse() {
   date +%s >"$refusal_mark"
@@ -12,15 +14,13 @@ refuse() {
   scontrol update JobId="$SLURM_JOB_ID" Comment="$1"
   scontrol notify "$SLURM_JOB_ID" "$1"
   # slurmd cancels a job that cannot be requeued. If that had been done here, slurmd would try again for minutes.
-  scontrol requeuehold "$SLURM_JOB_ID"
+  scontrol requeuehold "$(own_id)"
   exit 1
 }
 # This run has started before, but the controller has failed without saving that (unsaved-jobs/repeated-jobs.ts).
 case $SLURM_JOB_COMMENT in *"${repeat_mark:?}${SLURM_JOB_RESTART_COUNT:-0}")
-  # One task has the ID of its whole array.
-  job=$(squeue --noheader --jobs "$SLURM_JOB_ID" --Format JobID,JobArrayID:40 | awk -v id="$SLURM_JOB_ID" '$1 == id { print $2 }')
   # slurmd must have the order to end the job before the Prolog ends.
-  scontrol requeue "$job" && sleep 5 && exit 0
+  scontrol requeue "$(own_id)" && sleep 5 && exit 0
   ;;
 esac
 # For unsaved-jobs/note-start.c.
