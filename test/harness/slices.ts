@@ -25,7 +25,7 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   ],
   [/^(src\/integrations\/k3s|src\/controllers\/namespaces)\/|^src\/model\/k3s\.ts/, ['k3s']],
   [
-    /^src\/(tasks|integrations\/(drbd|nfs)|controllers\/(homes|data|backups))\/|^src\/model\/(home|data|placement|backup)\.ts/,
+    /^src\/(tasks|integrations\/(drbd|nfs)|controllers\/(homes|data|backups|fence))\/|^src\/model\/(home|data|placement|backup|fence)\.ts/,
     ['home'],
   ],
   [/^src\/(jobs|controllers\/(users|logins|shares))\/|^src\/model\/users\.ts/, ['people']],
