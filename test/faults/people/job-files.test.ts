@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { type People, startLab } from '../../harness/cluster/people.ts';
+import { configureLine } from '../../harness/configure.ts';
 import { exec } from '../../harness/exec.ts';
 import { journey, waitForHealthy } from '../../harness/journey.ts';
 
@@ -96,10 +97,7 @@ step('a job can have neither its folder nor its output in its own /tmp', async (
     'cd /tmp; clusterctl workspace start --jupyter --memory 100',
   ])
     await assertRefused(command, /deleted when it ends/);
-  assert.equal(
-    await ada(`cd /tmp; ${srun} --chdir=$HOME sh -c 'echo 42 >result'; cat ~/result`),
-    '42\n',
-  );
+  assert.equal(await ada(`cd /tmp; ${srun} --chdir=$HOME sh -c 'echo 42 >result'; cat ~/result`), '42\n');
   assert.equal(await ada(`${sbatch} -W -o out --wrap 'cd /tmp; srun pwd'; cat out`), '/tmp\n');
 });
 
@@ -125,6 +123,22 @@ step('that holds for a machine with a new name too', async () => {
   await waitForHealthy(people.a);
   await untilOutput(people.c, `runuser -u ada -- ${srun} -D /scratch/ada/run cat input`, /^node-c\n$/);
 });
+
+step(
+  "a lab's own JobFileAppend counts, and the accounting alone can tell the jobs' lines apart",
+  async () => {
+    const settings = '{ accounting: { enabled: true }, extra: [JobFileAppend=1, MinJobAge=2] }';
+    await exec(people.a, configureLine('slurm', settings, '--yes --timeout 2m'));
+    await waitForHealthy(people.a);
+    const first = await submit(`-o log --wrap 'echo one'`);
+    await untilEmpty();
+    const second = await submit(`-o log --wrap 'echo two'`);
+    await untilOutput(people.a, 'squeue -h -t all', /^$/);
+    assert.equal(await ada('cat log'), 'one\ntwo\n');
+    assert.match(await ada(`clusterctl job show ${first}`), new RegExp(`log: job ${second} has written`));
+    assert.match(await ada(`clusterctl job show ${second}`), /log:\n {2}two\n$/);
+  },
+);
 
 step('a file without the accounting does not turn it off unasked', async () => {
   const script = `clusterctl config show -o json | jq 'del(.slurm.accounting)' | clusterctl config apply -f - 2>&1`;
