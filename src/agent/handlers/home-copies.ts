@@ -48,7 +48,7 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun,
   return {
     effects: [...effects],
     isServed: isServed(view) && volume.server.node === member.id,
-    hasOneVersion: !statusOf(server).versions,
+    hasTwoVersions: statusOf(server).versions !== undefined,
     ...(version !== undefined && change?.kind !== 'fail-over' && { server: volume.server.node }),
   };
 };

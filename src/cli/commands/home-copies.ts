@@ -31,7 +31,7 @@ export async function useCopy(
     session,
     server.id,
     `waiting for ${server.name} to serve the shared folders`,
-    ({ isServed, hasOneVersion }) => isServed && (plan.server === '' || hasOneVersion),
+    ({ isServed, hasTwoVersions }) => isServed && (plan.server === '' || !hasTwoVersions),
   );
   const version = server.id === id ? '' : `, with the version of ${name}`;
   await print(session, { id, name }, `${server.name} serves the shared folders${version}.\n`);

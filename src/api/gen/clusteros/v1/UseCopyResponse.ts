@@ -6,7 +6,7 @@ export interface UseCopyResponse {
   'needsRecovery'?: (boolean);
   'isServed'?: (boolean);
   'server'?: (string);
-  'hasOneVersion'?: (boolean);
+  'hasTwoVersions'?: (boolean);
 }
 
 export interface UseCopyResponse__Output {
@@ -14,5 +14,5 @@ export interface UseCopyResponse__Output {
   'needsRecovery': (boolean);
   'isServed': (boolean);
   'server': (string);
-  'hasOneVersion': (boolean);
+  'hasTwoVersions': (boolean);
 }
