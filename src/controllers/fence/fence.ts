@@ -92,23 +92,25 @@ class FenceRole implements RoleGroup {
   }
 
   /** A lab's own NFS server refuses nobody. So a member with runs lets the kernel stop its traffic there, unless a leader keeps confirming it. */
-  readonly #keepHold = async (host: Host, view: ClusterView): Promise<Partial<ServiceReport> | undefined> => {
+  readonly #keepHold = async (host: Host, view: ClusterView): Promise<Partial<ServiceReport>> => {
     const { nowMs } = this.#parts;
     const mounts = labMounts(await writableMounts(host));
     // The agent of 0.3.0 would neither renew the hold nor remove it.
-    if (mounts.length === 0 || mayMemberRollBack(view, view.self.id))
-      return void (await this.#hold.remove(host));
+    const mayHold = mounts.length > 0 && !mayMemberRollBack(view, view.self.id);
     const askedAtMs = nowMs();
-    if ((await this.#presentFence()) === 'none') this.#confirmedAtMs = askedAtMs;
-    const keptMs = await runsKeptMs(host, view);
-    if (keptMs === undefined) return void (await this.#hold.remove(host));
+    if (mayHold && (await this.#presentFence()) === 'none') this.#confirmedAtMs = askedAtMs;
+    const keptMs = mayHold ? await runsKeptMs(host, view) : undefined;
+    if (keptMs === undefined) {
+      await this.#hold.remove(host);
+      return {};
+    }
     // The previous agent has left its countdown in the kernel.
-    if (this.#confirmedAtMs === undefined && (await this.#hold.exists(host))) return undefined;
+    if (this.#confirmedAtMs === undefined && (await this.#hold.exists(host))) return {};
     const silentMs = nowMs() - (this.#confirmedAtMs ?? Number.NEGATIVE_INFINITY);
     const leftMs = keptMs - silentMs - holdMarginMs;
     await this.#hold.after(host, mounts, leftMs);
-    if (leftMs > 0) return undefined;
-    return { problems: [newProblem('held-back', { folders: listed(mounts.map(({ folder }) => folder)) })] };
+    const folders = listed(mounts.map(({ folder }) => folder));
+    return leftMs > 0 ? {} : { problems: [newProblem('held-back', { folders })] };
   };
 }
 
