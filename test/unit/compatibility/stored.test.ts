@@ -41,7 +41,7 @@ test('each path that the code names in our own folders is in the list', () => {
 });
 
 test('each JSON file that the code names is in the list', () => {
-  const insideEntries = ['cluster', 'input', 'skipped', 'status', 'takeovers'];
+  const insideEntries = ['cluster', 'input', 'left-out', 'skipped', 'status', 'takeovers'];
   const ofOtherPrograms = ['clusteros', 'config', 'docker-config', 'events', 'package'];
   const known = [...listedFiles, ...[...insideEntries, ...ofOtherPrograms].map(name => `${name}.json`)];
   assert.deepEqual(

@@ -10,6 +10,7 @@ import { secretShape as signInShape } from '../../../src/agent/identity/sign-ins
 import { recordShape as machineShape } from '../../../src/boot/first-boot/identity.ts';
 import { definitionShape } from '../../../src/controllers/data/definition.ts';
 import { formerNoteShape, noteShape } from '../../../src/controllers/homes/resource.ts';
+import { versionsShape } from '../../../src/controllers/homes/versions-file.ts';
 import { createdShape } from '../../../src/controllers/logins/scratch.ts';
 import { changesShape } from '../../../src/controllers/notifications/speaker.ts';
 import { savedShape as nearShape } from '../../../src/controllers/sites/sites.ts';
@@ -27,6 +28,7 @@ import { claimShape } from '../../../src/membership/claim-codec.ts';
 import { savedShape as savedRecordShape } from '../../../src/membership/table-store.ts';
 import { sectionShapes } from '../../../src/model/config.ts';
 import { shareShape } from '../../../src/model/division.ts';
+import { knownIdsShape } from '../../../src/model/former-ids.ts';
 import { k3sShape } from '../../../src/model/k3s.ts';
 import { specs } from '../../../src/model/operations.ts';
 import { takeover } from '../../../src/model/requests.ts';
@@ -35,6 +37,7 @@ import { commands } from '../../../src/model/state/command.ts';
 import { formerCommands } from '../../../src/model/state/migrations.ts';
 import { skippedShape, tasks } from '../../../src/model/tasks.ts';
 import { tokensShape } from '../../../src/reconcile/fencing.ts';
+import { leftOutShape } from '../../../src/tasks/left-out.ts';
 import { pinShape } from '../../../src/tasks/pins.ts';
 
 export interface Stored {
@@ -90,6 +93,8 @@ export const stored = {
   ),
   export: at([], 'the file of `clusterctl backup export`', restorable),
   backup: at([], 'a snapshot of restic, with `/cluster`, the export `/cluster.json`, and two dumps'),
+  leftOut: at([], '`/left-out.json` in a backup: the caches and the sizes that it lacks', leftOutShape),
+  automaticBackup: at('/srv/clusteros-backup', 'the restic repository of the automatic backup'),
   accountingDump: at(queue('accounting.sql.gz'), 'the job history. A backup has it in `/accounting`'),
   objectsDump: at([], 'the objects of Kubernetes. A backup has them in `/kubernetes`', manifestShape),
   invitation: at([], 'the line of `clusterctl invite`', invitationShape),
@@ -97,6 +102,11 @@ export const stored = {
   settings: at(etc('{node.yaml,tailscale.env,wifi.env,wifi.env.trial,open-ufw,checks.d}'), 'settings'),
   clusterKey: at(etc('cluster.key'), 'the cluster key'),
   accounts: at(etc('accounts.json'), 'the accounts that ClusterOS has created or adopted', accountsShape),
+  knownIds: at(
+    '/var/lib/clusteros-ids.json',
+    'the UIDs and GIDs that files on this machine may carry. It stays after `clusterctl leave`',
+    knownIdsShape,
+  ),
   renumbering: at(etc('renumber*.json'), 'the IDs that are being changed', planShape),
   packages: at(etc('packages.json'), 'the packages that ClusterOS has installed', ownedShape),
   installed: at(etc('installed-packages'), 'the packages that came with ClusterOS, for `clusterctl leave`'),
@@ -142,6 +152,10 @@ export const stored = {
     'jobs that slurmctld may not have saved',
     z.array(takeover),
   ),
+  jobStarts: at(
+    [queue('starts'), '/var/spool/slurmd/clusteros-starts'],
+    'the last batch jobs that have started',
+  ),
   reservations: at(
     queue('kept-reservations.json'),
     'reservations that lack a machine for now',
@@ -151,6 +165,11 @@ export const stored = {
   volume: at(
     '/srv/clusteros/**/home-*',
     'a copy of the shared folders: `files.img`, `drbd.img`, its creator in `member`, and `stamp-*`',
+  ),
+  versions: at(
+    '/run/clusteros-home/volume/differences/{versions.json,choice}',
+    'both versions of the blocks in which the copies differ, and the choice. They are in the volume',
+    versionsShape,
   ),
   pins: at('/cluster/.staging/pins', 'the backup that an unfinished restore uses', pinShape),
   setAside: at([], '`.set-aside` in a storage that the files are moving out of', skippedShape),
@@ -175,7 +194,7 @@ export const stored = {
 
 /** The names under which the cluster state has its secrets. */
 export const secretNames = [
-  'backup/password',
+  'backup/{password,automatic-password}',
   'k3s/ca',
   'k3s/server.token',
   'notify/{webhook,heartbeat}',
