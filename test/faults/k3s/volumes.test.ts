@@ -26,12 +26,18 @@ while sleep 1; do echo $NODE >&3; done &
 while sleep 1; do echo $NODE >>/data/log; done`;
 const volume = '/cluster/.kubernetes/ada/data/*';
 const pods = `kubectl get pods -o jsonpath='{range .items[*]}{.status.phase} {.spec.nodeName};{end}'`;
-const untilOnly = (host: Host) => ada.until(pods, new RegExp(`^Running ${host.name};$`));
+const untilOnly = (host: Host) => ada.until(pods, new RegExp(`^Running ${host.name};$`, 'm'));
 /** Each machine whose turn it has been, and anything else that the log has. */
 const turns = async () => (await root.run(`uniq ${volume}/log | xargs`)).trim();
 const cachedOn = (host: Host) => root.run(`cat ${volume}/cached.* | grep -c ${host.name} || true`);
 
-step('an update keeps the volume on one machine', async () => {
+const preferring = (host: Host) => {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [host.name] }];
+  const preferred = [{ weight: 100, preference: { matchExpressions } }];
+  return { affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } } };
+};
+
+step('a Deployment writes to its claim', async () => {
   lab = await startCluster({ ...storageMachines, hosts: 4, ownKernels: { hosts: 3, memoryMib: 3072 } });
   const [first, standby, third, outside] = lab.hosts as [Host, Host, Host, Host];
   [server, victim] = [first, third];
@@ -51,11 +57,6 @@ clusterctl config apply -f cluster.json --yes || test $? = 6; clusterctl k3s ena
   await root.until('kubectl -n kube-system get pods -l app=home-provisioner', /Running/);
 
   const labels = { app: 'db' };
-  const preferring = (host: Host) => {
-    const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [host.name] }];
-    const preferred = [{ weight: 100, preference: { matchExpressions } }];
-    return { affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } } };
-  };
   const spec = podSpec(
     { ...preferring(victim), volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
     {
@@ -70,6 +71,9 @@ clusterctl config apply -f cluster.json --yes || test $? = 6; clusterctl k3s ena
   });
   await ada.run(`${creating(deployment)}${creating(claim('data'))}`);
   await untilOnly(victim);
+});
+
+step('an update keeps the volume on one machine', async () => {
   // The scheduler would now put the new pod on the other machine, while the old one runs.
   const patch = JSON.stringify({ spec: { template: { spec: preferring(server) } } });
   await ada.run(
@@ -106,7 +110,7 @@ step('the same if it returns at the moment at which the pod is given up', async 
   await root.run(`kubectl uncordon ${server.name}`);
   await root.until(`tail -n 1 ${volume}/log`, /node-c/);
   await lab.isolate(victim.name);
-  await ada.until(pods, /^\w+ (node-a)?;$/);
+  await ada.until(pods, /^\w+ (node-a)?;$/m);
   const cached = await cachedOn(victim);
   await heal();
   await untilOnly(server);
