@@ -148,10 +148,10 @@ step('a process that detaches ends with its job, even if slurmstepd has died', a
 });
 
 step('a user cannot attach to the programs that run with her UID outside her limits', async () => {
-  // These wait, so that she need not win a race. The Epilog starts rm, and "job show" reads the output with timeout and tail.
+  // These wait, so that she need not win a race. The Epilog starts rm, and "job show" reads the output with timeout and dd.
   for (const [program, options] of [
     ['rm', '-rf --one-file-system'],
-    ['timeout', '5 tail'],
+    ['timeout', '5 dd'],
   ]) {
     await root(`cp /usr/bin/${program} /opt; mv /usr/bin/${program} /root`);
     const wait = `echo $$ >/tmp/${program}.pid; while [ -s /tmp/${program}.pid ]; do sleep 0.2; done`;
