@@ -73,6 +73,7 @@ export async function decisionsOf(host: Host): Promise<object> {
     .decided.state;
   const { name, server, standby } = storage?.volume ?? {};
   const copies = [name, ...[server, standby].map(copy => `${copy?.id} ${copy?.node}`).sort()];
+  const config = await json('clusterctl config show -o json');
   return {
     clusterId,
     nodes,
@@ -80,7 +81,8 @@ export async function decisionsOf(host: Host): Promise<object> {
     secrets,
     voting,
     copies,
-    config: await json('clusterctl config show -o json'),
+    // Before 0.4.0, this setting did not exist. An upgrade must give it its default.
+    config: { ...config, backup: { automatic: true, ...config.backup } },
   };
 }
 
