@@ -13,6 +13,8 @@ export const capabilities = [
   'logins',
   /** It will report at which site it is. */
   'measures-distance',
+  /** It tells the other members which user opens a connection. */
+  'private-ports',
   'restic',
   'slurm-accounting',
   /** slurmd can limit jobs to the processors, the memory and the devices that they have asked for. */

@@ -6,6 +6,12 @@ import { sectionReader } from './section.ts';
 
 export const service = 'firewall';
 
+/**
+ * The TCP ports on which a user's program is open to the lab. Notebooks listen there too, and have a token. The range is above that of
+ * the editors' sshd, and below the NodePorts of Kubernetes.
+ */
+export const sharedPorts = { first: 24_000, last: 24_999 } as const;
+
 export const firewallShape = z.strictObject({
   trustedNetworks: z
     .array(
@@ -16,7 +22,7 @@ export const firewallShape = z.strictObject({
     .max(trustedNetworksMax)
     .default([])
     .describe(
-      'Addresses and networks that may reach every port on the machines, such as a login machine that is not in the cluster.',
+      'Addresses and networks that may reach every port on the machines, also those of users, such as a login machine that is not in the cluster.',
     ),
 });
 export type FirewallSettings = z.infer<typeof firewallShape>;

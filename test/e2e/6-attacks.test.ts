@@ -29,7 +29,8 @@ let a: Host;
 let members: readonly Host[];
 let outsider: Host;
 
-const listen = 'python3 /opt/clusteros/test/harness/fixtures/sockets.py listen';
+const socketsProgram = 'python3 /opt/clusteros/test/harness/fixtures/sockets.py';
+const listen = `${socketsProgram} listen`;
 
 /** Runs a script in an SSH login. Resolves with all its output. */
 async function login(user: string, host: Host, script: string): Promise<string> {
@@ -285,6 +286,31 @@ step('900 idle connections from the LAN do not reach slurmctld', async () => {
 });
 
 step(
+  "a server in ada's job accepts her and root, and refuses eve at once, unless ada shares it",
+  async () => {
+    const member = members.find(each => each !== target) ?? a;
+    const job = login('ada', member, `srun --mem=30 -w ${target.name} ${listen} 6006 24100`);
+    await untilOutput(target, 'ss -Hltn', /:24100 /);
+    const attempt = (address: string) => `${socketsProgram} try ${address} 6006 24100`;
+    for (const [from, address] of [
+      [target, '127.0.0.1'],
+      [member, target.ip],
+    ] as const) {
+      assert.equal(await login('ada', from, attempt(address)), 'open open\n');
+      assert.equal(await shell(from, attempt(address)), 'open open\n');
+      assert.equal(await login('eve', from, attempt(address)), 'refused open\n');
+    }
+    assert.equal(
+      await login('eve', a, `srun --mem=30 -w ${member.name} ${attempt(target.ip)}`),
+      'refused open\n',
+    );
+    assert.equal(await exec(outsider, sockets('try', target.ip, '6006', '24100')), 'refused open\n');
+    await exec(target, ['scancel', '--user=ada']);
+    await job;
+  },
+);
+
+step(
   "the LAN can reach the owner's own services but not those of users, unless it is a member or trusted",
   async () => {
     const member = members.find(each => each !== target) ?? a;
@@ -298,7 +324,7 @@ step(
     const flood = await outsider.spawn(sockets('flood', lanAddresses[0], '8888', '600'));
     assert.equal(await waitFor(() => flood.stdout[0], { what: 'the connections' }), '0', 'with SYN cookies');
     flood.kill('SIGKILL');
-    assert.equal(String(await openPorts(outsider, target.ip, ports)), '8080,8888');
+    assert.equal(String(await openPorts(outsider, target.ip, ports)), '8080');
     await until(target, { what: "jobs to reach each other in the members' LAN" }, async () => {
       return String(await openPorts(member, betweenMembers, ports)) === '8080,8888,40000';
     });

@@ -162,7 +162,7 @@ class FenceWorld {
         nowMs: () => timeline.nowMs,
         catchUp: async () => machine.agent?.view().isCurrent === true,
       }),
-      firewallController({ ports: { httpPort: undefined, remotePort: 745 } }),
+      firewallController({ ports: { httpPort: undefined, remotePort: 745 }, tailscaled: '' }),
     ];
   }
 }

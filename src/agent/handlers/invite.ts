@@ -9,12 +9,13 @@ import { apiPort } from '../../integrations/k3s/names.ts';
 import { nodePorts } from '../../integrations/nftables/ruleset.ts';
 import { controllerNode, ownNode, slurmUidOf } from '../../integrations/slurm/plan/candidates.ts';
 import { releaseOf, versionOf } from '../../integrations/slurm/plan/versions.ts';
-import { grantsFor } from '../../integrations/tailscale/grants.ts';
+import { grantsFor, grantsForJobs } from '../../integrations/tailscale/grants.ts';
+import { accessIn, isPersonal } from '../../model/access.ts';
 import { isHere } from '../../model/drains.ts';
+import { sharedPorts } from '../../model/firewall.ts';
 import { settingsIn as homeSettingsIn } from '../../model/home.ts';
 import { installLine } from '../../model/install-line.ts';
 import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
-import { notebookPorts } from '../../model/notebooks.ts';
 import { settingsIn as packageSettingsIn } from '../../model/packages.ts';
 import { mpiPackages } from '../../model/releases.ts';
 import { settingsIn as slurmSettingsIn, wantsAccounting } from '../../model/slurm.ts';
@@ -93,8 +94,11 @@ export const invite: Handler<'Invite'> = async (admin, request) => {
 export const tailnetGrants: Handler<'GetTailnetGrants'> = async ({ agent, tailnetTag }) => {
   if (tailnetTag === undefined) throw rejected('no-tailnet', 'this cluster does not use Tailscale');
   const ips = agent.view().nodes.flatMap(({ ip }) => ip || []);
-  const ports = [22, remotePort, apiPort, `${notebookPorts.first}-${notebookPorts.last}`, nodePorts];
-  return { grants: grantsFor([tailnetTag, ...ips.toSorted()], ports) };
+  const ports = [22, remotePort, apiPort, `${sharedPorts.first}-${sharedPorts.last}`, nodePorts];
+  const machines = [tailnetTag, ...ips.toSorted()];
+  const linked = accessIn(agent.view()).entries.filter(each => each.account && isPersonal(each));
+  const logins = linked.map(({ who }) => who);
+  return { grants: [...grantsFor(machines, ports), ...grantsForJobs(machines, logins)] };
 };
 
 /** Describes the cluster to a machine with a valid ticket, without spending the ticket. */

@@ -1,9 +1,10 @@
-// The firewall controller: closes the cluster's ports to outsiders, and keeps users on a member from taking them.
+// The firewall controller: closes the cluster's ports to outsiders, keeps users on a member from taking them, and keeps each user's ports hers.
 import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { localGrants } from '../../host/subordinate-ids.ts';
 import { apiPort, kubeletPort, roles } from '../../integrations/k3s/names.ts';
 import { coordinatorOf, holdersOf, isHere, readyServers } from '../../integrations/k3s/view.ts';
 import { followServer } from '../../integrations/nfs/client.ts';
@@ -11,13 +12,14 @@ import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { type KubernetesPolicy, type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
 import type { StoragePolicy } from '../../integrations/nftables/storage-rules.ts';
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
+import { tailscaleLocalApi } from '../../integrations/tailscale/local-api.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
+import { accessIn } from '../../model/access.ts';
 import { dataFoldersIn, foldersOn, isOfMember, sourceOf } from '../../model/data.ts';
 import { fenceOf, newestFence } from '../../model/fence.ts';
-import { service, settingsFrom, settingsIn } from '../../model/firewall.ts';
+import { service, settingsFrom, settingsIn, sharedPorts } from '../../model/firewall.ts';
 import { isIpv4, nfsPort } from '../../model/home.ts';
 import { keeperStatus } from '../../model/namespaces.ts';
-import { notebookPorts } from '../../model/notebooks.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { failedWith, faultOf, withProblems } from '../../model/report.ts';
@@ -29,17 +31,22 @@ import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/c
 import type { Context } from '../../reconcile/definition.ts';
 import { forwardsOnlyForUs, startForwarding, stopForwarding } from './forwarding.ts';
 import { otherAddressesMax } from './limits.ts';
+import { portOwners, sendsNoNumbers } from './owners.ts';
 import { agentPorts, canRun, helperPorts, servicePorts, storageListeners } from './ports.ts';
 import { reclaimLowPorts, releasePorts, reservePorts } from './reservation.ts';
+import { Tailscaled } from './tailscaled.ts';
 
-export function firewallController({ ports }: Pick<Context, 'ports'>) {
-  const group = new FirewallRole(ports);
+export function firewallController(context: Pick<Context, 'ports' | 'tailscaled'>) {
+  const tailscaled = new Tailscaled(tailscaleLocalApi(context.tailscaled));
+  const group = new FirewallRole(context.ports, tailscaled);
   return {
     name: service,
     settings,
+    capabilities: async () => ['private-ports'],
     async withdraw(host): Promise<string | undefined> {
       await stopForwarding(host);
       await removeTable(host);
+      await tailscaled.trustAgain(host);
       await releasePorts(host);
       await keepUfw(host, []);
       return undefined;
@@ -58,7 +65,9 @@ const settings: SettingsValidator = {
     const was = new Set(before.trustedNetworks);
     const is = new Set(after.trustedNetworks);
     const changes = [
-      ...[...is.difference(was)].map(each => `${each} can reach every port on the machines`),
+      ...[...is.difference(was)].map(
+        each => `${each} can reach every port on the machines, also those of users`,
+      ),
       ...[...was.difference(is)].map(each => `${each} is no longer trusted`),
     ];
     return { settings: { ...after }, changes };
@@ -68,13 +77,15 @@ const settings: SettingsValidator = {
 class FirewallRole implements RoleGroup {
   readonly name = service;
   readonly #agentPorts: Context['ports'];
+  readonly #tailscaled: Tailscaled;
   readonly #table = new Table();
   /** The interface disappears while tailscaled restarts, so keep its name. */
   #device: string | undefined;
   #slurmId: string | undefined;
 
-  constructor(ports: Context['ports']) {
+  constructor(ports: Context['ports'], tailscaled: Tailscaled) {
     this.#agentPorts = ports;
+    this.#tailscaled = tailscaled;
   }
 
   watch = async (host: Host) => String(await containerBridges(host));
@@ -123,16 +134,14 @@ class FirewallRole implements RoleGroup {
           ...policy,
           hasKubernetes: canRun(own, 'k3s'),
           members: policy.members.filter(ip => !host.interfaceWith(ip)),
-          ports: [
-            ...ports,
-            ...(canRun(own, 'slurm') ? [`${notebookPorts.first}:${notebookPorts.last}`] : []),
-          ],
+          ports: [...ports, ...(canRun(own, 'slurm') ? [`${sharedPorts.first}:${sharedPorts.last}`] : [])],
         }),
       );
       // An agent that was started from a shell could not start there again if its own ports were reserved.
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
       await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices, ...ofStorage]);
       await this.#table.save(host, script);
+      await this.#tailscaled.distrust(host);
       return [ready];
     } catch (error) {
       return [
@@ -151,6 +160,8 @@ class FirewallRole implements RoleGroup {
     const members = (await Promise.all(view.nodes.map(addressesOf))).flat();
     const hasStorage = view.storage.volume !== undefined || dataFoldersIn(view).some(isOfMember);
     const otherAddresses = view.nodes.flatMap(publishedAddresses);
+    const older = view.nodes.filter(sendsNoNumbers);
+    const users = userSettingsIn(view);
     return {
       device: this.#device,
       hasTailnet,
@@ -161,7 +172,15 @@ class FirewallRole implements RoleGroup {
       guarded: [...ports, ...helperPorts],
       reserved: ports.filter(({ protocol }) => protocol === 'tcp').map(({ number }) => number),
       daemonIds: [0, Number(this.#slurmId ?? 0)],
-      userIds: userSettingsIn(view).users.map(({ uid }) => uid),
+      userIds: users.users.map(({ uid }) => uid),
+      privatePorts: {
+        owners: portOwners(users, await localGrants(host), await this.#tailscaled.linkedDevices(view)),
+        olderMembers: [
+          ...(await Promise.all(older.map(addressesOf))).flat(),
+          ...older.flatMap(publishedAddresses),
+        ],
+        labNetworks: accessIn(view).networks,
+      },
       ...((canRun(own, 'k3s') || coordinatorOf(view)) && {
         kubernetes: kubernetesPolicy(view, ownIp, this.#agentPorts),
       }),

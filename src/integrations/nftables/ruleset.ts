@@ -1,33 +1,35 @@
-// Renders the nftables table of ClusterOS (nft(8)). The table only drops packets for the cluster's own ports. Accepting a packet here does
-// not override another table, so the rules of ufw, Docker and Tailscale still apply. Pure.
+// Renders the nftables table of ClusterOS (nft(8)). The table only closes the ports of the cluster and of its users. Accepting a packet
+// here does not override another table, so the rules of ufw, Docker and Tailscale still apply. Pure.
 import { confMark } from '../../host/file-text.ts';
 import { firstUserId } from '../../host/limits.ts';
 import { apiIp } from '../../model/namespaces.ts';
-import { type Chain, type StoragePolicy, storageChains } from './storage-rules.ts';
+import {
+  acceptance,
+  addressIn,
+  type Chain,
+  inCluster,
+  insiders,
+  oneOf,
+  podDevices,
+  request,
+  type Surroundings,
+  tailnet,
+} from './matches.ts';
+import { type PrivatePorts, privatePortChains } from './private-ports.ts';
+import { type StoragePolicy, storageChains } from './storage-rules.ts';
 
 export const table = 'inet clusteros';
 
-export interface Policy {
-  /** The network interface with this member's address; undefined if it is unknown. */
-  readonly device: string | undefined;
-  /** Whether this member's address belongs to a tailnet. If it does not, the network behind `device` takes the tailnet's place. */
-  readonly hasTailnet: boolean;
-  /** Addresses of the members. */
-  readonly members: readonly string[];
-  /** The members' addresses in other networks. Jobs use them too: NCCL and Dask prefer a LAN to the tailnet. */
-  readonly otherAddresses: readonly string[];
-  readonly trustedNetworks: readonly string[];
+export interface Policy extends Surroundings {
   /** Ports to close to outsiders. */
   readonly guarded: readonly Port[];
   /** TCP ports on which only the accounts in `daemonIds` may accept connections. */
   readonly reserved: readonly number[];
   readonly daemonIds: readonly number[];
-  /** UIDs of the cluster's users. The LAN cannot reach their programs, whichever port they use. */
+  /** UIDs of the cluster's users. */
   readonly userIds: readonly number[];
-  /** Absent unless this machine can run pods, or another member does. */
+  readonly privatePorts: PrivatePorts;
   readonly kubernetes?: KubernetesPolicy;
-  /** The bridges of Docker's networks on this machine, besides docker0. */
-  readonly containerBridges?: readonly string[];
   /** Absent unless the cluster has a replicated storage, or a data folder on a member. */
   readonly storage?: StoragePolicy;
 }
@@ -44,35 +46,23 @@ export interface KubernetesPolicy {
   readonly collectors: readonly string[];
 }
 
-const tailnetRanges = ['100.64.0.0/10', 'fd7a:115c:a1e0::/48'];
-/** Interfaces that lead to pods: those of flannel, Calico and Cilium. */
-const podDevices = ['cni0', 'flannel*', 'cali*', 'cilium_*', 'lxc*'];
-const request = 'tcp flags & (syn | ack) == syn';
-const acceptance = 'tcp flags & (syn | ack) == syn | ack';
-
 /** Returns a script for `nft -f` that replaces the table in one transaction. The same policy always gives the same text. */
 export function rulesetText(policy: Policy): string {
-  const chain = (name: string, kind: string, rules: readonly string[]) => [
-    `  chain ${name} {`,
-    ...[`type ${kind}; policy accept;`, ...rules].map(rule => `    ${rule}`),
-    '  }',
+  const chains: readonly Chain[] = [
+    ['input', 'filter hook input priority filter', inputRules(policy)],
+    ['rate_limits', undefined, rateLimitRules(policy)],
+    ['output', 'filter hook output priority filter', outputRules(policy)],
+    ...privatePortChains(policy),
+    ...(policy.kubernetes ? kubernetesChains(policy, policy.kubernetes) : []),
+    ...(policy.storage ? storageChains(policy.storage, policy.device, policy.hasTailnet) : []),
   ];
-  return [
-    confMark,
-    `table ${table}`,
-    `delete table ${table}`,
-    `table ${table} {`,
-    ...chain('input', 'filter hook input priority filter', inputRules(policy)),
-    '  chain rate_limits {',
-    ...rateLimitRules(policy).map(rule => `    ${rule}`),
-    '  }',
-    ...chain('output', 'filter hook output priority filter', outputRules(policy)),
-    ...(policy.kubernetes ? kubernetesChains(policy, policy.kubernetes) : []).flatMap(each => chain(...each)),
-    ...(policy.storage ? storageChains(policy.storage, policy.device, policy.hasTailnet) : []).flatMap(each =>
-      chain(...each),
-    ),
-    '}\n',
-  ].join('\n');
+  const replacement = [`table ${table}`, `delete table ${table}`];
+  return [confMark, ...replacement, `table ${table} {`, ...chains.flatMap(linesOf), '}\n'].join('\n');
+}
+
+function linesOf([name, kind, rules]: Chain): readonly string[] {
+  const hook = kind ? [`type ${kind}; policy accept;`] : [];
+  return [`  chain ${name} {`, ...[...hook, ...rules].map(rule => `    ${rule}`), '  }'];
 }
 
 function inputRules(policy: Policy): readonly string[] {
@@ -83,20 +73,24 @@ function inputRules(policy: Policy): readonly string[] {
         .filter(each => each.protocol === protocol && from.includes(each.from))
         .map(({ number }) => number),
     );
+  const devices = policy.privatePorts.owners.flatMap(owner => owner.devices);
   return [
+    `${request} jump mark_client`,
     ...insiders(policy, 'in').map(match => `${match} accept`),
     ...portsOf('tcp', 'tailnet').flatMap(ports =>
       tailnet(policy, 'in').map(match => `${match} ${ports} accept`),
     ),
     ...[...portsOf('tcp', 'members', 'tailnet'), ...portsOf('udp', 'members')].map(ports => `${ports} drop`),
-    ...addressIn(policy.otherAddresses, 'in').map(match => `${match} accept`),
-    `tcp dport ${dynamicPorts} ${request} drop`,
+    ...[...addressIn(policy.otherAddresses, 'in'), ...inCluster(policy, devices, 'in')].map(
+      match => `${match} accept`,
+    ),
+    `tcp dport ${dynamicPorts} ${request} reject with tcp reset`,
   ];
 }
 
 /** Only outgoing packets have an owner, so these rules stop a listener by dropping its half of the TCP handshake. */
 function outputRules(policy: Policy): readonly string[] {
-  const { guarded, reserved, daemonIds, members, userIds } = policy;
+  const { guarded, reserved, daemonIds, members } = policy;
   const rootPorts = oneOf(
     'tcp dport',
     guarded.filter(each => each.rootClients).map(({ number }) => number),
@@ -119,19 +113,11 @@ function outputRules(policy: Policy): readonly string[] {
     ).flatMap(ports =>
       toMembers.map(match => `${match} ${ports} ${request} meta skuid >= ${firstUserId} jump rate_limits`),
     ),
+    `${acceptance} jump check_listener`,
     ...insiders(policy, 'out').map(match => `${match} ${acceptance} accept`),
     // An address in a LAN proves little, because other sites use the same addresses. It is enough for a job, but not for a daemon of root.
     ...addressIn(policy.otherAddresses, 'out').map(match => `${match} ${acceptance} meta skuid != 0 accept`),
     `tcp sport ${dynamicPorts} ${acceptance} drop`,
-    ...[...tailnet(policy, 'out'), ...addressIn(policy.otherAddresses, 'out')].map(
-      match => `${match} accept`,
-    ),
-    ...oneOf('meta skuid', userIds).flatMap(owner => [
-      `${acceptance} ${owner} drop`,
-      // Anybody can make the kernel answer with SYN cookies, by filling a listener's backlog. Such an answer may be for a user's program.
-      `${acceptance} meta skuid >= 0 accept`,
-      `tcp sport >= 1024 ${acceptance} drop`,
-    ]),
   ];
 }
 
@@ -189,51 +175,6 @@ function nodePortRules(policy: Policy): readonly string[] {
     ...[...insiders(policy, 'in'), ...tailnet(policy, 'in')].map(match => `${match} accept`),
     `fib daddr type local meta l4proto { tcp, udp } th dport ${nodePorts} drop`,
   ];
-}
-
-type Direction = 'in' | 'out';
-
-/** Matches for the packets from, or to, peers that may use every port: this machine, its containers, the members and trusted networks.
- * The chain `pods` has dropped what a pod must not send. */
-function insiders(
-  { device, hasTailnet, members, trustedNetworks, kubernetes, containerBridges = [] }: Policy,
-  way: Direction,
-): readonly string[] {
-  // Any machine on a LAN can use a member's address as its sender address, but it cannot send through the tailnet's interface.
-  const via = hasTailnet && device !== undefined ? `${deviceIs(device, way)} ` : '';
-  return [
-    ...['lo', 'docker0', ...containerBridges, ...(kubernetes ? podDevices : [])].map(each =>
-      deviceIs(each, way),
-    ),
-    ...addressIn(members, way).map(match => `${via}${match}`),
-    ...addressIn(trustedNetworks, way),
-  ];
-}
-
-function tailnet({ device, hasTailnet }: Policy, way: Direction): readonly string[] {
-  const via = device === undefined ? 'meta nfproto { ipv4, ipv6 }' : deviceIs(device, way);
-  return hasTailnet ? addressIn(tailnetRanges, way).map(match => `${via} ${match}`) : [via];
-}
-
-const deviceIs = (name: string, way: Direction) => `${way === 'in' ? 'iifname' : 'oifname'} "${name}"`;
-
-/** Returns a match for the IPv4 addresses and a match for the IPv6 addresses, if there are any. */
-function addressIn(addresses: readonly string[], way: Direction): readonly string[] {
-  const field = way === 'in' ? 'saddr' : 'daddr';
-  const isV6 = (address: string) => address.includes(':');
-  return [
-    ...oneOf(
-      `ip ${field}`,
-      addresses.filter(each => !isV6(each)),
-    ),
-    ...oneOf(`ip6 ${field}`, addresses.filter(isV6)),
-  ];
-}
-
-/** Returns a match for any of `values`. Returns no match if there are no values, because nft rejects an empty set. */
-function oneOf(field: string, values: readonly (string | number)[]): readonly string[] {
-  const sorted = [...new Set(values)].map(String).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return sorted.length === 0 ? [] : [`${field} { ${sorted.join(', ')} }`];
 }
 
 export interface Port {

@@ -2,6 +2,7 @@
 // may reach them. The receiver checks the sender's address and that its port is privileged, and the sender lets nobody else use those.
 // No rule relies on the kernel to keep users from low ports, because a lab may lower net.ipv4.ip_unprivileged_port_start. Pure.
 import { nfsPort, replicationPorts, serviceIp, storagePorts } from '../../model/home.ts';
+import type { Chain } from './matches.ts';
 
 export interface StoragePolicy {
   readonly ownIp: string;
@@ -25,8 +26,6 @@ export const folderServerIp = (port: number) => `169.254.21.${port % 100}`;
 const folderServers = '169.254.21.0/24';
 
 export const storageInputChain = 'storage_input';
-
-export type Chain = readonly [name: string, kind: string, rules: readonly string[]];
 
 const setOf = (values: readonly (string | number)[]) => `{ ${[...new Set(values)].sort().join(', ')} }`;
 

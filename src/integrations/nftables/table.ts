@@ -51,13 +51,18 @@ export async function guardsPort(host: Host, port: number): Promise<boolean> {
 }
 
 export class Table {
+  readonly #name: string;
   /** The script that was last loaded, and the table as the kernel listed it afterwards. */
   #loaded = { script: '', listing: '' };
   #isEnabled = false;
 
+  constructor(name = table) {
+    this.#name = name;
+  }
+
   /** Loads `script` unless the kernel already has exactly this table. @throws ServiceError `firewall-off` */
   async keep(host: Host, script: string): Promise<void> {
-    const list = () => nft(host, ['list', 'table', table]);
+    const list = () => nft(host, ['list', 'table', this.#name]);
     if (script === this.#loaded.script && (await list()).stdout === this.#loaded.listing) return;
     const loading = await nft(host, ['--file', '-'], script);
     const outcome = loading.exitCode === 0 ? await list() : loading;
@@ -92,11 +97,16 @@ export async function removeTable(host: Host): Promise<void> {
     await host.removeFile(unitFile);
   }
   await host.removeFile(rulesFile);
+  await deleteTable(host, table);
+}
+
+/** @throws ServiceError */
+export async function deleteTable(host: Host, name: string): Promise<void> {
   // Declaring the table first makes the deletion succeed even if the table does not exist.
   await runChecked(host, 'nft', ['--file', '-'], {
     timeoutMs: commandTimeoutMs,
-    input: `table ${table}\ndelete table ${table}\n`,
+    input: `table ${name}\ndelete table ${name}\n`,
     isHarmless: isMissing,
-    explain: ({ stderr }) => unexpected(`cannot delete the nftables table "${table}": ${stderr}`),
+    explain: ({ stderr }) => unexpected(`cannot delete the nftables table "${name}": ${stderr}`),
   });
 }

@@ -11,3 +11,10 @@ export function grantsFor(machines: readonly string[], ports: readonly (string |
   const between = { src: machines, dst: machines, ip: ['*'] };
   return [between, ...(ports.length > 0 ? [ofPeople] : [])].map(each => JSON.stringify(each));
 }
+
+/** Returns the entry that lets these people reach the ports of their own jobs. Each machine's firewall keeps them from those of others. */
+export function grantsForJobs(machines: readonly string[], logins: readonly string[]): string[] {
+  // In headscale's policy, a plain name ends with @.
+  const src = logins.map(login => (login.includes('@') ? login : `${login}@`));
+  return src.length === 0 ? [] : [JSON.stringify({ src, dst: machines, ip: ['tcp:1024-65535'] })];
+}

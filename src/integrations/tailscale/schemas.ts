@@ -20,6 +20,8 @@ const peer = z.object({
   /** Stable ID, which stays the same even if the key, name or address changes. This is the only reliable way to identify a device. */
   ID: z.string(),
   HostName: text,
+  /** The key of its owner in `User`. */
+  UserID: z.number().optional(),
   /** Ends in a dot; empty if MagicDNS is disabled. */
   DNSName: text,
   /** IPv4 addresses come first. */
@@ -64,6 +66,10 @@ export const statusShape = z.object({
     .record(z.string(), peer)
     .nullish()
     .transform(value => Object.values(value ?? {})),
+  User: z
+    .record(z.string(), z.object({ LoginName: text }))
+    .nullish()
+    .transform(value => value ?? {}),
   /** Problems that tailscaled reports; empty if there are none. */
   Health: list,
 });

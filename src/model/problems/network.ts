@@ -4,12 +4,12 @@ import type { Entries } from './entry.ts';
 export const network = {
   'firewall-off': {
     severity: 'error',
-    text: "the cluster's ports are open to the LAN because nft failed ({output})",
+    text: "the cluster's ports are open to the LAN because nft failed ({output}), and its jobs cannot connect to other machines",
     fix: 'run the agent as root, on a kernel with nf_tables',
   },
   'nft-missing': {
     severity: 'error',
-    text: "the cluster's ports are open to the LAN because nft is not installed",
+    text: "the cluster's ports are open to the LAN because nft is not installed, and its jobs cannot connect to other machines",
     fix: 'run "apt-get install nftables"',
   },
   'firewall-incomplete': { severity: 'warning', text: '{cause}' },
