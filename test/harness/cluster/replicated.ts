@@ -1,14 +1,13 @@
 // Machines with kernels of their own, which store the shared folders themselves.
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
 import { exec } from '../exec.ts';
 import { asRoot, waitForHealthy } from '../journey.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
-import { ControlServer } from '../tailnet/control-server.ts';
-import { buildTools, tailscalePackage, toolsFolder } from '../tailnet/tools.ts';
+import { installTailscale, startControlOn } from '../tailnet/installed.ts';
+import { buildTools } from '../tailnet/tools.ts';
 import { waitFor } from '../wait-for.ts';
 import { asUser, atHome, user } from './cluster.ts';
 import { startCluster, storageMachines } from './start.ts';
@@ -24,13 +23,10 @@ export async function newTailnetCluster(count: number, memoryMib = 1536): Promis
     ownKernels: { hosts: count, memoryMib },
   });
   const [members, outside] = [lab.hosts.slice(0, count), lab.hosts[count] as Host];
-  cpSync(`${toolsFolder}/headscale`, outside.outside(`${toolsFolder}/headscale`));
-  const control = new ControlServer(outside);
-  await control.start();
+  const control = await startControlOn(outside);
   const key = await control.createKey({ tags: ['tag:cluster'], isReusable: true });
   for (const host of members) {
-    for (const { path, copy, text = '', mode = 0o644 } of tailscalePackage.entries)
-      host.writeFile(path, copy ? readFileSync(copy) : text, { mode });
+    installTailscale(host);
     // On these kernels, tailscaled moves only some hundred packets a second.
     await asRoot(host, 'echo TS_DEBUG_MTU=60000 >>/etc/default/tailscaled');
   }
