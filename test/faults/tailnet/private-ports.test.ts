@@ -87,10 +87,13 @@ step('her server refuses bob, also on a member that is her own computer', async 
 step('her laptop gets in while the access list links her login to her account', async () => {
   await untilItIs(onlyShared, 'root', laptop, ipv4);
   await asRoot(a, 'clusterctl user access grant lab viewer --account ada');
-  await control.setPolicy(JSON.parse(`{${await asRoot(a, 'clusterctl invite grants')}}`));
   for (const address of [ipv4, ipv6]) await untilItIs(all, 'root', laptop, address);
   // node-b has the same owner as her laptop.
   for (const address of [ipv4, ipv6]) await untilItIs(onlyShared, 'bob', b, address);
+  await control.setPolicy(JSON.parse(`{${await asRoot(a, 'clusterctl invite grants')}}`));
+  // That policy has closed the IPv6 addresses, so it is in force.
+  await untilItIs('silent silent silent', 'root', laptop, ipv6);
+  await untilItIs(all, 'root', laptop, ipv4);
   await asRoot(a, 'clusterctl user access grant lab viewer --account bob');
   await untilItIs(onlyShared, 'root', laptop, ipv4);
 });
