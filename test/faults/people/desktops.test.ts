@@ -112,7 +112,7 @@ ip link add veth${net} up master ${bridge} type veth peer eth0 netns net${net}
 ip -n net${net} address add 172.${net}.0.2/16 dev eth0; ip -n net${net} link set eth0 up`,
     );
   await untilOutput(desktop, curl(18), /200 OK/);
-  assert.equal((await attempt(desktop, curl(19))).exitCode, 28);
+  assert.equal((await attempt(desktop, curl(19))).exitCode, 7);
 });
 
 async function shutDown(host: Host): Promise<string> {
