@@ -12,8 +12,14 @@ import { type LinkedDevice, linkedDevices } from './owners.ts';
 
 /** nft refuses a rule whose control group does not exist, as at boot. So this one cannot be part of the saved table. */
 const table = 'inet clusteros_tailscaled';
-const units = ['tailscaled.service', 'snap.tailscale.tailscaled.service'];
+/** The control groups of each unit. Our package moves tailscaled to clusteros.slice, from its next start on. */
+const places = [
+  { unit: 'tailscaled.service', slices: ['clusteros.slice', 'system.slice'] },
+  { unit: 'snap.tailscale.tailscaled.service', slices: ['system.slice'] },
+] as const;
 const dropInOf = (unit: string) => `/etc/systemd/system/${unit}.d/clusteros-ports.conf`;
+const scriptFor = (slice: string, unit: string) =>
+  `table ${table}; delete table ${table}; table ${table} { ${distrustChain(`${slice}/${unit}`)}; }`;
 
 export class Tailscaled {
   readonly #api: LocalApi;
@@ -25,18 +31,20 @@ export class Tailscaled {
 
   /** tailscaled runs as root, but connects for any user: with `tailscale nc`, or for a tunnel of Tailscale SSH. @throws ServiceError */
   async distrust(host: Host): Promise<void> {
-    const running = await host.listFolder('/sys/fs/cgroup/system.slice');
-    const unit = units.find(each => running.includes(each));
-    if (unit === undefined) return;
-    const script = `table ${table}; delete table ${table}; table ${table} { ${distrustChain(unit)}; }`;
-    await this.#table.keep(host, `${script}\n`);
-    // The kernel knows the control group by its ID, which is new at each start.
-    await keepUnits(host, { [dropInOf(unit)]: `${confMark}\n[Service]\nExecStartPre=-nft '${script}'\n` });
+    for (const { unit, slices } of places)
+      for (const slice of slices) {
+        if (!(await host.listFolder(`/sys/fs/cgroup/${slice}`)).includes(unit)) continue;
+        await this.#table.keep(host, `${scriptFor(slice, unit)}\n`);
+        // The kernel knows the control group by its ID, which is new at each start.
+        const dropIn = `${confMark}\n[Service]\nExecStartPre=-nft '${scriptFor(slices[0], unit)}'\n`;
+        await keepUnits(host, { [dropInOf(unit)]: dropIn });
+        return;
+      }
   }
 
   /** @throws ServiceError */
   async trustAgain(host: Host): Promise<void> {
-    await keepUnits(host, Object.fromEntries(units.map(unit => [dropInOf(unit), undefined])));
+    await keepUnits(host, Object.fromEntries(places.map(({ unit }) => [dropInOf(unit), undefined])));
     await deleteTable(host, table);
   }
 
