@@ -62,7 +62,11 @@ sets() { [ -f "$1" ] && grep -qs "^[[:space:]]*$2" "$1"; }
 # Open MPI aborts if the job script adds a list of interfaces to exclude. Steps inherit what the script has chosen.
 in_script() { [ -z "$SLURM_STEP_ID" ] && grep -qs "$1" "$spool"/job*"$SLURM_JOB_ID"/slurm_script; }
 [ -n "$OMPI_MCA_btl_tcp_if_include$OMPI_MCA_btl_tcp_if_exclude$CLUSTEROS_INTERFACE" ] || sets "$HOME/.openmpi/mca-params.conf" btl_tcp_if_ ||
-  in_script btl_tcp_if_exclude || echo "export OMPI_MCA_btl_tcp_if_include=$network"
+  in_script btl_tcp_if_exclude || {
+  echo "export OMPI_MCA_btl_tcp_if_include=$network"
+  # It would still prefer that interface's IPv6 address, which a tailnet's policy may not allow.
+  echo "export OMPI_MCA_btl_tcp_disable_family=${OMPI_MCA_btl_tcp_disable_family:-6}"
+}
 if [ -n "$device" ]; then
   # srun passes on the defaults of the job's first node, whose interface may have another name.
   interface() { [ -n "$2" ] && [ "$2" != "$CLUSTEROS_INTERFACE" ] || echo "export $1=$device"; }

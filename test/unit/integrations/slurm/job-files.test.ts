@@ -20,6 +20,7 @@ test('a task uses the network of the members, unless its environment selects ano
   assert.ok(prolog);
   const run = (env: NodeJS.ProcessEnv) => spawnSync('sh', ['-c', prolog.text], { env, encoding: 'utf8' });
   assert.match(run({}).stdout, /^export OMPI_MCA_btl_tcp_if_include=100\.64\.0\.0\/10$/m);
+  assert.match(run({}).stdout, /^export OMPI_MCA_btl_tcp_disable_family=6$/m);
   const chosen = {
     UCX_NET_DEVICES: 'eth1',
     GLOO_SOCKET_IFNAME: 'eth1',
