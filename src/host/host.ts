@@ -73,6 +73,8 @@ export interface Host {
   interfaceWith(ip: string): string | undefined;
   /** The IPv4 addresses of this machine, except for loopback addresses. */
   addresses(): readonly string[];
+  /** The IPv6 addresses of a network interface, the newest first, except for link-local ones. */
+  ipv6AddressesOf(device: string): readonly string[];
   /** Whether a TCP connection to this address succeeds within `timeoutMs`. */
   accepts(ip: string, port: number, timeoutMs: number): Promise<boolean>;
   /** How long the handshake of a TCP connection to this address takes, by the kernel's clock; undefined if it fails within `timeoutMs`. */
@@ -142,6 +144,10 @@ export function realHost(): Host {
       Object.values(networkInterfaces())
         .flatMap(each => each ?? [])
         .filter(({ family, internal }) => family === 'IPv4' && !internal)
+        .map(({ address }) => address),
+    ipv6AddressesOf: device =>
+      (networkInterfaces()[device] ?? [])
+        .filter(({ family, scopeid }) => family === 'IPv6' && scopeid === 0)
         .map(({ address }) => address),
     accepts: async (...args) => (await onceConnected(...args, () => true)) ?? false,
     // Node.js has no documented way to get the descriptor of a socket.

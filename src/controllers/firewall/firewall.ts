@@ -96,8 +96,7 @@ class FirewallRole implements RoleGroup {
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const own = view.nodes.find(({ id }) => id === view.self.id);
     if (!own) return [];
-    const others = host.addresses().filter(each => each !== own.ip);
-    const status = { addresses: others.toSorted().slice(0, otherAddressesMax) };
+    const status = { addresses: otherAddressesOf(host, own.ip) };
     const report = { service, role: service, token: 0, step: '', detail: '', status };
     const ofAgent = agentPorts(own, this.#agentPorts);
     const ofServices = servicePorts(view, own);
@@ -179,6 +178,7 @@ class FirewallRole implements RoleGroup {
           ...(await Promise.all(older.map(addressesOf))).flat(),
           ...older.flatMap(publishedAddresses),
         ],
+        isUpgrading: older.some(isHere),
         labNetworks: accessIn(view).networks,
       },
       ...((canRun(own, 'k3s') || coordinatorOf(view)) && {
@@ -188,6 +188,13 @@ class FirewallRole implements RoleGroup {
       ...(hasStorage && isIpv4(own.ip) && { storage: await storagePolicy(host, view, this.#device) }),
     };
   }
+}
+
+/** Open MPI prefers an IPv6 address of the cluster's interface, even if it is given an IPv4 network. */
+function otherAddressesOf(host: Host, ownIp: string): readonly string[] {
+  const device = host.interfaceWith(ownIp);
+  const families = [host.addresses().toSorted(), device ? host.ipv6AddressesOf(device) : []];
+  return families.flatMap(all => all.filter(each => each !== ownIp).slice(0, otherAddressesMax));
 }
 
 /** Docker names a bridge after its network's ID. A wildcard would also trust a bridge to the LAN, such as br-lan. */

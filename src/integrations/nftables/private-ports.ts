@@ -33,6 +33,8 @@ export interface PrivatePorts {
   readonly owners: readonly PortOwner[];
   /** The addresses of the members whose agent is too old to send numbers. */
   readonly olderMembers: readonly string[];
+  /** Whether one of them is running. It has not published its IPv6 addresses. */
+  readonly isUpgrading: boolean;
   /** Without a tailnet, the networks that may reach the ports for sharing. */
   readonly labNetworks: readonly string[];
 }
@@ -102,7 +104,7 @@ function forwardedRules(policy: Policy, members: readonly string[]): readonly st
 }
 
 function originRules(policy: Policy): readonly string[] {
-  const { members, otherAddresses, trustedNetworks, privatePorts } = policy;
+  const { device, members, otherAddresses, trustedNetworks, privatePorts } = policy;
   const markAs = (number: number, matches: readonly string[]) =>
     matches.map(match => `${match} ${mark(number)} return`);
   const fromMembers = [
@@ -110,6 +112,7 @@ function originRules(policy: Policy): readonly string[] {
     ...inCluster(policy, members, 'in'),
     ...addressIn(otherAddresses, 'in'),
   ];
+  const ipv6OfOlder = device === undefined ? [] : [`${deviceIs(device, 'in')} meta nfproto ipv6`];
   return [
     ...markAs(numbers.stranger, pods(policy, 'in')),
     // Only root can create these bridges.
@@ -117,6 +120,7 @@ function originRules(policy: Policy): readonly string[] {
     // Members come before the trusted networks, which may contain them.
     ...fromMembers.map(match => `${match} goto mark_by_number`),
     ...markAs(numbers.root, addressIn(trustedNetworks, 'in')),
+    ...markAs(numbers.root, privatePorts.isUpgrading ? ipv6OfOlder : []),
     ...privatePorts.owners.flatMap(owner => markAs(numberOf(owner), inCluster(policy, owner.devices, 'in'))),
   ];
 }
@@ -171,9 +175,9 @@ const refusalRules = [
   'drop',
 ];
 
-/** A chain that makes the programs of a systemd service strangers, although they run as root. */
-export function distrustChain(unit: string): string {
+/** A chain that makes the programs of a service strangers, although they run as root. @param cgroup such as `system.slice/NAME.service` */
+export function distrustChain(cgroup: string): string {
   const asRoot = `${request} tcp urgptr ${hex(numbers.root)}`;
-  const rule = `${asRoot} socket cgroupv2 level 2 "system.slice/${unit}" ${send(numbers.stranger)}`;
+  const rule = `${asRoot} socket cgroupv2 level 2 "${cgroup}" ${send(numbers.stranger)}`;
   return `chain outgoing { type filter hook output priority filter + 1; ${rule}; }`;
 }

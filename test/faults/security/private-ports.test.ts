@@ -75,6 +75,7 @@ async function load(changes: Partial<Policy> = {}, ports: Partial<Policy['privat
     privatePorts: {
       owners: portOwners(users, [], [{ account: 'ada', ip: laptop.ip }]),
       olderMembers: [],
+      isUpgrading: false,
       labNetworks: [],
       ...ports,
     },
@@ -200,6 +201,15 @@ step(
     await waitFor(() => waiting.stdout.includes('open'), { what: 'her connection' });
   },
 );
+
+step("the cluster's interface is open over IPv6 only while an older agent runs", async () => {
+  for (const host of [a, b]) await exec(host, `ip address add fd00::${host.port.number}/64 dev eth0 nodad`);
+  await waitFor(async () => (await tryAs(root, b, 'fd00::1', ['7002'])) === 'open', { what: 'IPv6' });
+  assert.equal(await tryAs(ada, b, 'fd00::1', [fixed]), 'refused');
+  await load({}, { olderMembers: [b.ip], isUpgrading: true });
+  assert.equal(await tryAs(ada, b, 'fd00::1', [fixed]), 'open');
+  await load();
+});
 
 step('SYN cookies let nobody else in, and refused requests leave the backlog', async () => {
   await exec(a, 'echo 2 >/proc/sys/net/ipv4/tcp_syncookies');

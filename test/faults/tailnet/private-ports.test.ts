@@ -80,6 +80,7 @@ step('her server refuses bob, also on a member that is her own computer', async 
   ]);
   await waitFor(() => server.stdout.length > 0, { what: 'her server' });
   await untilItIs(all, 'ada', b, ipv4);
+  await untilItIs(all, 'ada', b, ipv6);
   await untilItIs(all, 'root', b, ipv4);
   await untilItIs(onlyShared, 'bob', b, ipv4);
 });
@@ -126,6 +127,10 @@ step('PyTorch and MPI run on both machines', async () => {
   );
   assert.deepEqual([weights.size, new Set(weights.values()).size], [2, 1], output);
   assert.match(await batch('mpi.sh'), /^2 ranks$/m);
+  // With an interface of her choice, Open MPI uses IPv6.
+  await control.setPolicy({ grants: [{ src: ['*'], dst: ['*'], ip: ['*'] }] });
+  await untilItIs(all, 'ada', b, ipv6);
+  assert.match(await run('OMPI_MCA_btl_tcp_if_include=tailscale0 srun -N2 ./mpi_sum'), /^2 ranks$/m);
 });
 
 step('dask and Ray run on both machines', async () => {

@@ -148,6 +148,10 @@ export class MemoryHost implements Host {
     return this.interfaces.get(ip);
   }
 
+  ipv6AddressesOf(): readonly string[] {
+    return [];
+  }
+
   addresses(): readonly string[] {
     return [...this.interfaces.keys()].filter(ip => !ip.startsWith('127.'));
   }
