@@ -116,6 +116,10 @@ export class Enrolment {
     );
   }
 
+  get configDir(): string {
+    return dirname(this.#config.values.clusterKey);
+  }
+
   /** The problem if this machine is a member of another cluster than the invitation's. */
   otherCluster(): readonly Finding[] {
     const { clusterId, clusterName } = this.membership ?? {};
@@ -291,7 +295,7 @@ export class Enrolment {
     const isNew = !(await host.listFolder(values.dataDir)).includes('log');
     const formerQueue = isNew ? await setFormerClusterAside(host, Date.now()) : undefined;
     if (formerQueue) say(`The jobs and the history of an earlier cluster are now in ${formerQueue}.`);
-    await savePlan(host, joinPlanIn(dirname(values.clusterKey)), renumbering);
+    await savePlan(host, joinPlanIn(this.configDir), renumbering);
     if (await hasUfw(host)) await this.#openUfw();
     if (invitation)
       await host.writeFile(values.clusterKey, `${ticketPrefix}${invitation.ticket}\n`, { mode: 0o600 });

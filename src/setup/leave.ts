@@ -19,6 +19,7 @@ import { setFormerClusterAside } from '../integrations/slurm/former-cluster.ts';
 import { automaticFolder } from '../model/backup.ts';
 import { copiesFolder, formerFolder, sharedFolder } from '../model/home.ts';
 import { scratchImage } from '../model/scratch.ts';
+import { reopenHomes } from './open-homes.ts';
 
 const host = realHost();
 /** deploy/release/install.sh writes both files. */
@@ -141,6 +142,8 @@ export async function undoSetup({ isLast, keepsPackages, say }: Departure): Prom
     onTerminal([program, ...args], 'put the keys away');
   await systemctl(host, 'disable', '--now', agentUnit);
   onTerminal(['node-agent', 'withdraw'], "stop the cluster's services");
+  // The cluster's users are gone from this machine by now.
+  for (const line of await reopenHomes(host, configDir)) say(line);
   const saved = `/var/backups/clusteros-${new Date().toISOString().replaceAll(':', '')}`;
   const hasState = (await host.listFolder(values.dataDir)).length > 0;
   if (isLast && hasState) {

@@ -1,10 +1,12 @@
 // `clusterctl run`: runs a shell command as root on members, and groups identical outputs like `clush -b`.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AdminError } from '../../api/admin-client.ts';
 import { listed, spanText } from '../../model/text.ts';
 import { exitCode } from '../exit.ts';
 import { detailFormats, print } from '../output.ts';
 import { withProgress } from '../progress.ts';
+import { quoted } from '../quoted.ts';
 import { note, plain, plainLines } from '../shell.ts';
 import { collected, type Session, tagsFrom, type Verb } from '../verb.ts';
 
@@ -43,9 +45,6 @@ export function addRun(program: Verb): void {
     .addHelpText('before', examples)
     .run(run);
 }
-
-const quoted = (word: string) =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
 async function run(
   session: Session,

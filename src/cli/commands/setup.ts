@@ -30,6 +30,7 @@ type Flags = Omit<Wish, 'ticket' | 'env' | 'say' | 'installer'> & {
   readonly dryRun: boolean;
   readonly yes: boolean;
   readonly kind?: Kind;
+  readonly keepHomesOpen: boolean;
   /**
    * install.sh calls the command before it installs the packages, and again afterwards. The first call notes in this file what the user has
    * agreed to, and the second one asks only about what is new by then.
@@ -50,6 +51,11 @@ export function addSetup(program: Verb): void {
           '--kind <KIND>',
           'whether somebody sits at this machine (default: ask if it has a desktop)',
         ).choices(kinds),
+      )
+      .option(
+        '--keep-homes-open',
+        "do not close this machine's own home folders to the users of the cluster",
+        false,
       )
       .option('--dry-run', 'run the checks and print the missing packages, without changing anything', false)
       .option('--yes', 'agree to the changes to this machine without asking', false)
@@ -220,6 +226,8 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
   };
   if (plan.findings.every(({ isWarning }) => isWarning)) await showFiles();
   const agreement = await agree(shell, plan, await enrolment.likelyKind(), flags);
+  const { offerToCloseHomes } = await import('./open-homes.ts');
+  if (flags.dryRun) await offerToCloseHomes(shell, enrolment.configDir, flags);
   if (!agreement) return;
   if (await enrolment.signIn()) {
     const { disruptions: agreed, findings: known } = plan;
@@ -235,6 +243,7 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
   const renumbering = flags.yes
     ? plan.renumbering
     : await withChosenPlaces(shell, plan, await enrolment.filesOf(plan));
+  await offerToCloseHomes(shell, enrolment.configDir, flags);
   const busy = await enrolment.start({ ...plan, renumbering }, agreement.kind);
   if (busy.length > 0)
     throw new CliError(

@@ -37,6 +37,7 @@ import { commands } from '../../../src/model/state/command.ts';
 import { formerCommands } from '../../../src/model/state/migrations.ts';
 import { skippedShape, tasks } from '../../../src/model/tasks.ts';
 import { tokensShape } from '../../../src/reconcile/fencing.ts';
+import { closedHomesShape } from '../../../src/setup/open-homes.ts';
 import { leftOutShape } from '../../../src/tasks/left-out.ts';
 import { pinShape } from '../../../src/tasks/pins.ts';
 
@@ -107,6 +108,11 @@ export const stored = {
     'the UIDs and GIDs that files on this machine may carry. It stays after `clusterctl leave`',
     knownIdsShape,
   ),
+  closedHomes: at(
+    etc('closed-homes.json'),
+    'the former modes of the homes that the setup has closed',
+    closedHomesShape,
+  ),
   renumbering: at(etc('renumber*.json'), 'the IDs that are being changed', planShape),
   packages: at(etc('packages.json'), 'the packages that ClusterOS has installed', ownedShape),
   installed: at(etc('installed-packages'), 'the packages that came with ClusterOS, for `clusterctl leave`'),
@@ -175,7 +181,10 @@ export const stored = {
   setAside: at([], '`.set-aside` in a storage that the files are moving out of', skippedShape),
   folderMarks: at([], 'marks of unfinished work on a home, a quota or the scratch space'),
   staged: at('/scratch/*/.staged', 'the copies of `clusterctl stage`'),
-  rescue: at('/var/backups/clusteros*', 'what a person needs to undo an upgrade, a change of IDs or `leave`'),
+  rescue: at(
+    '/var/backups/clusteros*',
+    'what a person needs to undo an upgrade, a change of IDs, a removal or `leave`',
+  ),
   clusters: at('~/.config/clusterctl/clusters.json', 'the clusters of `clusterctl cluster add`'),
 
   // A boot deletes these, but an upgrade does not.

@@ -122,6 +122,7 @@ export const writers: Readonly<Record<string, readonly [number, ...(keyof typeof
   'reconcile/fencing.ts': [1, 'fencing'],
   'reconcile/ledger.ts': [1, 'ledger'],
   'setup/enrol.ts': [5, 'settings', 'clusterKey'],
+  'setup/open-homes.ts': [1, 'closedHomes'],
   'setup/stick.ts': [2, 'settings'],
   'tasks/backup.ts': [2, 'backup', 'leftOut'],
   'tasks/copy-home.ts': [1, 'folderMarks'],
