@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { accessEntriesMax, trustedNetworksMax } from './limits.ts';
 import { settingsError } from './schema.ts';
 import { ifReadable, sectionReader } from './section.ts';
+import { hasExpired, removedUsers, settingsIn as usersIn } from './users.ts';
 import type { ClusterView } from './view.ts';
 
 export const service = 'access';
@@ -67,9 +68,22 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
 
 export const settingsIn = sectionReader(service, accessShape, settingsFrom);
 
-/** Who gets in. Nobody does while the settings are unreadable. */
+/** The whole list; empty while the settings are unreadable. To decide who gets in, use {@link currentAccessIn}. */
 export const accessIn = (view: Pick<ClusterView, 'settings'>): AccessSettings =>
   ifReadable(() => settingsIn(view)) ?? { entries: [], networks: [] };
+
+/** Who gets in now. An entry ends with its account, which was removed or has expired. It does so too while the users are unreadable. */
+export function currentAccessIn(view: Pick<ClusterView, 'settings' | 'wallMs'>): AccessSettings {
+  const { entries, networks } = accessIn(view);
+  const ended = ifReadable(() => {
+    const settings = usersIn(view);
+    const expired = settings.users.filter(user => hasExpired(user, view.wallMs));
+    return new Set([...removedUsers(settings), ...expired].map(({ name }) => name));
+  });
+  const isCurrent = ({ who, account }: AccessEntry) =>
+    account === undefined || !isPersonal({ who }) || ended?.has(account) === false;
+  return { entries: entries.filter(isCurrent), networks };
+}
 
 /** The owner of a device, as tailscaled reports it. */
 export interface TailnetIdentity {

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { BlockList, isIPv6 } from 'node:net';
 import { isWithin } from '../../api/tailnet-range.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
-import { accessIn, grantFor } from '../../model/access.ts';
+import { accessIn, currentAccessIn, grantFor } from '../../model/access.ts';
 import { hostOf } from '../address.ts';
 import { anonymousUserOn, type Caller } from '../request/caller.ts';
 import type { AdminContext } from '../request/handler.ts';
@@ -40,10 +40,12 @@ export async function tailnetCallerAt(
   // A member without the tag has an owner, and more addresses than the one in its record.
   const sameDevice = agent.records().find(({ facts }) => facts.tailnetDevice === owner.stableId);
   if (sameDevice) return anonymousUserOn(agent.nameOf(sameDevice.id));
-  const grant = grantFor(accessIn(agent.state), owner);
+  const grant = grantFor(currentAccessIn({ settings: agent.state.settings, wallMs: agent.wallMs }), owner);
   const name = owner.login || owner.name;
   const grantee = owner.login || owner.tags[0] || owner.name;
   if (grant) return { name, grantee, role: grant.role, account: grant.account ?? '' };
+  const { account } = grantFor(accessIn(agent.state), owner) ?? {};
+  if (account) throw denied(`the account ${account} has expired or was removed: ask an administrator`);
   throw denied(
     `${name} does not have access to this cluster: ask an administrator to run "clusterctl user access grant ${grantee} viewer"`,
   );

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { remotePort } from '../../api/limits.ts';
 import { apiMethods } from '../../api/proto.ts';
-import { type AccessSettings, accessIn, accessRoles, service } from '../../model/access.ts';
+import { type AccessSettings, accessIn, accessRoles, currentAccessIn, service } from '../../model/access.ts';
 import { hostOf, isLoopbackAddress } from '../address.ts';
 import { adminHandlers, requests } from '../admin/requests.ts';
 import { type Guard, guardedServer } from '../guarded-server.ts';
@@ -92,12 +92,17 @@ export class RemoteAccess {
   /** Opens and closes the server when the settings or this machine's address change. */
   async #run(): Promise<void> {
     const { agent } = this.#options.admin;
-    /** Returns the settings version and the IP address to listen on. The address is empty if nobody has access. */
-    const situation = () => ({
-      ip: this.#addressFor(accessIn(agent.state)),
-      version: agent.state.settings[service]?.version,
-    });
-    let former: ReturnType<typeof situation> = { ip: '', version: undefined };
+    /** Returns a text that changes with people's access, and the IP address to listen on. The address is empty if nobody has access. */
+    const situation = () => {
+      const { settings } = agent.state;
+      // An expiry ends an entry without a change of the settings.
+      const { entries } = currentAccessIn({ settings, wallMs: agent.wallMs });
+      return {
+        ip: this.#addressFor(accessIn(agent.state)),
+        version: `${settings[service]?.version} ${settings.users?.version} ${entries.length}`,
+      };
+    };
+    let former = { ip: '', version: '' };
     while (!this.#isClosed) {
       const { ip, version } = situation();
       if (ip !== former.ip) {

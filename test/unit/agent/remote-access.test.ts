@@ -1,4 +1,4 @@
-// Tests that a caller on the port for users cannot make the agent keep large requests in memory.
+// Tests that a caller on the port for users cannot make the agent keep large requests in memory, or outlast her account.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
@@ -24,8 +24,12 @@ async function sessionOf(t: TestContext, role: string) {
   const ip = `127.45.${process.pid % 256}.${servers}`;
   const agent = {
     state: {
-      settings: { access: { version: 1, settings: { entries: [{ who: 'ada@example.com', role }] } } },
+      settings: {
+        access: { version: 1, settings: { entries: [{ who: 'ada@example.com', role, account: 'ada' }] } },
+        users: { version: 1, settings: { users: [{ name: 'ada', uid: 20_000, expires: '2027-09-30' }] } },
+      },
     },
+    wallMs: 0,
     records: () => [],
     until: () => sleep(50),
   };
@@ -52,7 +56,7 @@ async function sessionOf(t: TestContext, role: string) {
     const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders];
     return Number(headers['grpc-status']);
   };
-  return { session, beginRequest };
+  return { session, beginRequest, agent };
 }
 
 test("a viewer's large request is refused before it has arrived", async t => {
@@ -70,4 +74,13 @@ test("an administrator's unfinished request is discarded", async t => {
   clearInterval(ticks);
   t.mock.timers.reset();
   assert.equal(code, status.DEADLINE_EXCEEDED);
+});
+
+test("an administrator's connection ends when her account expires", async t => {
+  const { session, agent } = await sessionOf(t, 'administrator');
+  session.on('error', () => session.destroy());
+  agent.wallMs = Date.parse('2027-09-30');
+  await waitFor(async () => session.closed || session.destroyed, {
+    what: 'the agent to close the connection',
+  });
 });

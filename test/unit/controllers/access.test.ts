@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accessController } from '../../../src/controllers/access/access.ts';
 import { realHost } from '../../../src/host/host.ts';
-import { type AccessEntry, grantFor, settingsFrom } from '../../../src/model/access.ts';
+import { type AccessEntry, currentAccessIn, grantFor, settingsFrom } from '../../../src/model/access.ts';
 import { clusterView } from '../model/views.ts';
 
 const entries: AccessEntry[] = [
@@ -56,6 +56,27 @@ test('a device from another tailnet gets a role only by its full login', () => {
   assert.equal(sharedRole('bob@example.com'), undefined);
   assert.equal(sharedRole('', 'tag:monitoring'), undefined);
   assert.equal(sharedRole('ada@example.com'), 'administrator');
+});
+
+test('an entry ends with its account, and only with an account of the cluster', () => {
+  const names = ['ada', 'bob', 'dana', 'ldap'];
+  const access = {
+    entries: names.map(account => ({ who: `${account}@example.com`, role: 'administrator', account })),
+  };
+  const users = {
+    users: [
+      { name: 'ada', uid: 20_000 },
+      { name: 'dana', uid: 20_002, expires: '2027-09-30' },
+    ],
+    issued: { 20001: 'bob' },
+  };
+  const accountsAt = (time: string, stored: Record<string, unknown> = users) => {
+    const settings = { access: { version: 1, settings: access }, users: { version: 1, settings: stored } };
+    return currentAccessIn({ settings, wallMs: Date.parse(time) }).entries.map(({ account }) => account);
+  };
+  assert.deepEqual(accountsAt('2027-09-29T23:59:59Z'), ['ada', 'dana', 'ldap']);
+  assert.deepEqual(accountsAt('2027-09-30T00:00:00Z'), ['ada', 'ldap']);
+  assert.deepEqual(accountsAt('2027-01-01', { users: 'unreadable' }), []);
 });
 
 test('invalid settings are refused with the reason', () => {
