@@ -97,10 +97,17 @@ export function tenantsIn(view: Pick<ClusterView, 'settings'>): readonly Tenant[
   return [...people, ...projects.map(each => (each.id < firstSharedId ? { ...each, claims: [] } : each))];
 }
 
-/** Leaves out the users who have expired. Kubernetes treats them like removed ones: their pods stop, and their objects and volumes stay. */
-export function currentTenantsIn(view: Pick<ClusterView, 'settings' | 'wallMs'>): readonly Tenant[] {
+/**
+ * Leaves out the users who have expired. Kubernetes treats them like removed ones: their pods stop, and their objects and volumes stay.
+ * @param spared the IDs of users who stay all the same
+ */
+export function currentTenantsIn(
+  view: Pick<ClusterView, 'settings' | 'wallMs'>,
+  spared: readonly number[] = [],
+): readonly Tenant[] {
   const { users } = settingsIn(view);
-  const isCurrent = (id: number) => !users.some(user => user.uid === id && hasExpired(user, view.wallMs));
+  const isCurrent = (id: number) =>
+    spared.includes(id) || !users.some(user => user.uid === id && hasExpired(user, view.wallMs));
   return tenantsIn(view)
     .filter(({ id }) => isCurrent(id))
     .map(tenant => ({ ...tenant, members: tenant.members.filter(({ uid }) => isCurrent(uid)) }));

@@ -26,14 +26,14 @@ import { VolumeGroup } from './volume-group.ts';
 const restMs = 30_000;
 
 export function namespacesController(
-  { counterparts }: Pick<Context, 'counterparts'>,
+  { counterparts, trustedMs }: Pick<Context, 'counterparts' | 'trustedMs'>,
   objects = objectClient(),
 ) {
   return {
     name: service,
     requests: { 'namespaces.credentials': host => loginCredentials(host, objects) },
     roleGroups: [
-      new Keeper(objects),
+      new Keeper(objects, trustedMs),
       machineGroup(),
       new ThrottleGroup(objects),
       new Kubeconfigs(counterparts),
@@ -65,13 +65,15 @@ const machineGroup = (): RoleGroup => ({
 class Keeper implements RoleGroup {
   readonly name = service;
   readonly #objects: Objects;
+  readonly #trustedMs: Context['trustedMs'];
   #namespaces: Namespaces | undefined;
   /** For each problem, the version of the users' settings with which it began. */
   #problemsSince: ReadonlyMap<string, number> = new Map();
   #status: StatusOfKind<'namespaces'> = {};
 
-  constructor(objects: Objects) {
+  constructor(objects: Objects, trustedMs: Context['trustedMs']) {
     this.#objects = objects;
+    this.#trustedMs = trustedMs;
   }
 
   restMs = () => restMs;
@@ -89,7 +91,9 @@ class Keeper implements RoleGroup {
     this.#namespaces ??= new Namespaces(this.#objects);
     try {
       if (view.roleLease.leftMs() === 0) throw new Waiting('lease', 'waiting for a leader');
-      const problems = await this.#namespaces.keep(view, await authorityOf(host));
+      const problems = await this.#namespaces.keep(view, await authorityOf(host), () =>
+        this.#trustedMs(host),
+      );
       const credentials = await loginCredentials(host, this.#objects);
       const lacking = currentTenantsIn(view).find(
         ({ kind, namespace }) => kind === 'user' && !credentials.some(each => each.namespace === namespace),

@@ -59,7 +59,7 @@ test(`Kubernetes ${kubernetesVersion} starts with our flags, and accepts all obj
   const namespaces = new Namespaces(objectClient(kubernetes.root));
   let last: unknown;
   const isKept = async () => {
-    last = await namespaces.keep(viewWith({ settings }), '').catch(error => error);
+    last = await namespaces.keep(viewWith({ settings }), '', async () => Date.now()).catch(error => error);
     return Array.isArray(last) && last.length === 0;
   };
   await waitFor(isKept, { what: 'the namespaces', timeoutMs: 120_000, explain: () => String(last) });

@@ -2,10 +2,11 @@
 import { z } from 'zod';
 import { storageInUse } from '../../../model/home.ts';
 import { settingsIn } from '../../../model/k3s.ts';
-import { currentTenantsIn, type Tenant } from '../../../model/namespaces.ts';
+import type { Tenant } from '../../../model/namespaces.ts';
 import type { Problem } from '../../../model/problems/catalogue.ts';
 import { newProblem } from '../../../model/problems/catalogue.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
+import { settingsIn as usersIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { nodeResources } from '../api/booking.ts';
@@ -20,6 +21,7 @@ import {
 } from '../api/objects.ts';
 import { userNamespacesLabel } from '../names.ts';
 import { accountsPath } from './credentials.ts';
+import { tenantsToKeep } from './expiry.ts';
 import { fairnessManifests } from './fairness.ts';
 import { keepLocalClass } from './local-class.ts';
 import {
@@ -82,14 +84,20 @@ export class Namespaces {
    * @param authority the certificate of the servers' CA, in base64
    * @throws Waiting, ServiceError
    */
-  async keep(view: ClusterView, authority: string): Promise<readonly Problem[]> {
+  async keep(
+    view: ClusterView,
+    authority: string,
+    trustedMs: () => Promise<number | undefined>,
+  ): Promise<readonly Problem[]> {
     if (view.nowMs - this.#resyncAtMs >= resyncMs) {
       this.#applied.clear();
       this.#arePoliciesProven = false;
       this.#resyncAtMs = view.nowMs;
     }
-    const tenants = currentTenantsIn(view);
+    // This throws if the users are unreadable, which matters more than an API server that is down.
+    usersIn(view);
     const seen = await this.#observe();
+    const tenants = await tenantsToKeep(view, seen.accounts, trustedMs);
     const users = tenants.filter(({ kind }) => kind === 'user');
     for (const name of seen.accounts)
       if (name !== administratorAccount && !users.some(({ namespace }) => namespace === name))

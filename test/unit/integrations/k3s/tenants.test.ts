@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { objectClient, objectShape } from '../../../../src/integrations/k3s/api/objects.ts';
 import { isTransient, portable, rankOf } from '../../../../src/integrations/k3s/backup/portable.ts';
 import { labelsOf } from '../../../../src/integrations/k3s/node/config-file.ts';
+import { tenantsToKeep } from '../../../../src/integrations/k3s/tenants/expiry.ts';
 import { Namespaces } from '../../../../src/integrations/k3s/tenants/namespaces.ts';
 import { quotaOf } from '../../../../src/integrations/k3s/tenants/quotas.ts';
 import { hasUserNamespaces } from '../../../../src/integrations/k3s/versions.ts';
@@ -50,6 +51,16 @@ test('an expired user loses her namespace and her projects', () => {
     );
   assert.deepEqual(rows('2027-09-29T23:59:59Z'), ['ada 1', 'bob 1', 'vision 2']);
   assert.deepEqual(rows('2027-09-30T00:00:00Z'), ['bob 1', 'vision 1']);
+});
+
+test('a clock that is not trusted closes no namespace, and opens none again', async () => {
+  const wallMs = Date.parse('2027-10-01');
+  const users = ['ada', 'bob'].map((name, at) => ({ name, uid: 20_000 + at, expires: '2027-09-30' }));
+  const kept = async (trustedMs: number | undefined) =>
+    (await tenantsToKeep({ ...viewOf({ users }), wallMs }, ['ada'], async () => trustedMs)).map(
+      ({ name }) => name,
+    );
+  assert.deepEqual([await kept(undefined), await kept(wallMs)], [['ada'], []]);
 });
 
 test('a user can mount only a shared home, and only her own projects', () => {
@@ -186,7 +197,7 @@ test('a pod that is not running says why, but never with a text from inside', ()
 test('unreadable settings close no namespace', async () => {
   const view = viewWith(viewOf({ users: 'of a later version' }));
   await assert.rejects(
-    new Namespaces(objectClient('/nonexistent')).keep(view, ''),
+    new Namespaces(objectClient('/nonexistent')).keep(view, '', async () => 0),
     /cannot read the users settings/,
   );
 });
