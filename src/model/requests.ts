@@ -271,6 +271,11 @@ const machine = {
   'users.accounts': request(z.object({ keys: list(accountName) }), list(accountShape)),
   /** The ranges that the member has given out by itself. */
   'users.subordinateIds': request(none, list(grantShape)),
+  /** Which of these people have an account that ClusterOS has not created, and whose keys (in base64) root accepts. */
+  'users.remainingAccess': request(
+    z.object({ people: list(z.object({ name: accountName, keys: list(text) })) }),
+    z.object({ withOwnAccount: list(text), withRootKey: list(text) }),
+  ),
   /** The account that a person had before the cluster. `otherKeys` counts the lines of authorized_keys that have options. */
   'users.former': request(
     z.object({ name: accountName }),
