@@ -7,11 +7,13 @@ import type { Host } from '../../host/host.ts';
 import type { Problem } from '../../model/problems/catalogue.ts';
 import { newProblem } from '../../model/problems/catalogue.ts';
 import { messageOf } from '../../model/service-error.ts';
+import { rangeOf } from '../../model/subordinate-ids.ts';
 import { startOfDayMs } from '../../model/time.ts';
 import type { User, UserSettings } from '../../model/users.ts';
 import { runAccountTool as run } from './account-tool.ts';
 import { releaseAdopted, updateAdopted } from './adoption.ts';
 import { processEndMs } from './limits.ts';
+import { endSessions, type Person, stopSchedules } from './sessions.ts';
 
 const dayMs = 86_400_000;
 const shadowExpiryField = 7;
@@ -42,14 +44,18 @@ async function openRecord(host: Host, listFile: string) {
   return { record, save, problems, attempt };
 }
 type Work = Awaited<ReturnType<typeof openRecord>>;
-type Wanted = Pick<UserSettings, 'users' | 'groups'>;
+type Wanted = Pick<UserSettings, 'users' | 'groups' | 'rangeOwners'>;
 
-async function dropUnwanted(host: Host, { record, attempt }: Work, { users, groups }: Wanted): Promise<void> {
+async function dropUnwanted(
+  host: Host,
+  { record, attempt }: Work,
+  { users, groups, rangeOwners }: Wanted,
+): Promise<void> {
   const isWanted = (name: string, uid: number) => users.some(each => each.name === name && each.uid === uid);
   for (const [name, uid] of Object.entries(record.users))
     if (!isWanted(name, uid))
       await attempt(`delete user ${name}`, async () => {
-        await deleteUser(host, name, uid);
+        await deleteUser(host, name, { uid, range: rangeOf(rangeOwners, uid) });
         delete record.users[name];
       });
   for (const [name, adoption] of Object.entries(record.adopted))
@@ -75,12 +81,13 @@ async function dropUnwanted(host: Host, { record, attempt }: Work, { users, grou
 export async function matchAccounts(
   host: Host,
   listFile: string,
-  { users, groups }: Wanted,
+  wanted: Wanted,
   hasHome: (user: User) => boolean = () => false,
 ): Promise<readonly Problem[]> {
   const work = await openRecord(host, listFile);
   const { record, save, problems, attempt } = work;
-  await dropUnwanted(host, work, { users, groups });
+  const { users, groups } = wanted;
+  await dropUnwanted(host, work, wanted);
   const groupIds = await idsOf(host, 'group', groups);
   for (const { name, gid } of groups) {
     const its = groupIds.get(name);
@@ -167,9 +174,12 @@ async function matchExpiry(host: Host, { name, expires }: User): Promise<void> {
   if (entry && present !== wanted) await run(host, 'usermod', ['--expiredate', expires ?? '', name]);
 }
 
-async function deleteUser(host: Host, name: string, uid: number): Promise<void> {
+async function deleteUser(host: Host, name: string, person: Person): Promise<void> {
+  const { uid } = person;
   if ((await localUser(host, name))?.uid !== uid) return;
-  // userdel refuses to delete a user with running processes. pkill exits with 1 if the user has no processes.
+  await stopSchedules(host, name, uid);
+  await endSessions(host, person);
+  // userdel refuses to delete a user with running processes, such as those of her jobs. pkill exits with 1 if the user has no processes.
   await run(host, 'pkill', ['--signal', 'KILL', '--uid', String(uid)], [0, 1]);
   await host.pause(processEndMs);
   await run(host, 'userdel', [name]);

@@ -40,9 +40,11 @@ import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import { matchAccounts, systemGroups } from './accounts.ts';
 import { adoptionRequests, planRenumberings, renumberingsOn } from './adoption.ts';
+import { endExpiredSessions } from './expiry.ts';
 import { matchHomes } from './homes.ts';
 import { keepMemberSsh, ownHostKey, sshMembers } from './member-ssh.ts';
 import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
+import { remainingAccessRequests } from './remaining-access.ts';
 import { dropPlaceholders, keepPlaceholders, reserveRange } from './reserved-ids.ts';
 import { loginProblems, matchSshKeys, removeSshKeys, sshdFiles, withSshKeys } from './ssh-keys.ts';
 import { keepGrants, overlapRefusal, overlapsOn } from './subordinate-ids.ts';
@@ -60,7 +62,8 @@ export function usersController({
   view: currentView,
   counterparts,
   isOnLoopback,
-}: Pick<Context, 'configDir' | 'view' | 'counterparts' | 'isOnLoopback'>) {
+  trustedMs,
+}: Pick<Context, 'configDir' | 'view' | 'counterparts' | 'isOnLoopback' | 'trustedMs'>) {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
   const listFile = recordFileIn(configDir);
@@ -72,7 +75,7 @@ export function usersController({
       const { holders } = await readKnownIds(host).catch(() => noKnownIds);
       return holders.length > 0 ? { lastKnownId: Math.max(...holders.map(({ id }) => id)) } : {};
     },
-    requests: adoptionRequests(listFile, currentView),
+    requests: { ...adoptionRequests(listFile, currentView), ...remainingAccessRequests(listFile) },
     async withdraw(host): Promise<string | undefined> {
       await markVerified(host, []);
       await removeSshKeys(host);
@@ -92,7 +95,12 @@ export function usersController({
         watch: async host =>
           `${await accountFiles(host)}${await ownHostKey(host)}${JSON.stringify(await sshMembers(host, (await currentView()).nodes))}`,
         pass: (host, view) =>
-          pass(host, view, { listFile, planFile: `${configDir}/renumber.json`, hasMemberSsh: !isOnLoopback }),
+          pass(host, view, {
+            listFile,
+            planFile: `${configDir}/renumber.json`,
+            hasMemberSsh: !isOnLoopback,
+            trustedMs,
+          }),
       },
     ],
   } satisfies Controller;
@@ -154,7 +162,10 @@ const expiredBy = (before: UserSettings, after: UserSettings, wallMs: number): r
   after.users
     .filter(user => hasExpired(user, wallMs))
     .filter(({ name, expires }) => !before.users.some(each => each.name === name && each.expires === expires))
-    .map(({ name, expires }) => `${expires} has come, so ${name} cannot log in or submit jobs from now on`);
+    .map(
+      ({ name, expires }) =>
+        `${expires} has come, so ${name} cannot log in or submit jobs from now on. Her logins, notebooks and editors end`,
+    );
 
 async function removalsIn(host: Host, before: UserSettings, after: UserSettings): Promise<readonly string[]> {
   const removes = before.users.some(({ name }) => !after.users.some(each => each.name === name));
@@ -211,7 +222,7 @@ async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
   return storageInUse(view) === 'none' || isMounted(host);
 }
 
-interface Machine {
+interface Machine extends Pick<Context, 'trustedMs'> {
   readonly listFile: string;
   readonly planFile: string;
   /** Whether users may log in from one member to another. */
@@ -242,9 +253,13 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
   // The accounts must follow the settings even while the shared folders hang.
   const entries = (await hasHomes(host, view)) ? await entriesAt(host, [...folders]).catch(noted) : undefined;
   const hasHome = ({ home, uid }: User) => storageInUse(view) !== 'none' && entries?.get(home)?.uid === uid;
-  // A UID that differs is a problem unless it is just being changed.
+  const isCurrent = (user: User) => !hasExpired(user, view.wallMs);
+  const { users: created } = await readRecord(host, listFile);
   const all = withProjectGroups(wanted).map(user => ({
     ...user,
+    // An account of the machine's own keeps its password, with which the group sudo would still make it root.
+    groups: isCurrent(user) || Object.hasOwn(created, user.name) ? user.groups : [],
+    // A UID that differs is a problem unless it is just being changed.
     renumber: user.renumber && renumbering !== undefined,
   }));
   problems.push(...(await matchAccounts(host, listFile, { ...wanted, users: all }, hasHome)));
@@ -256,8 +271,8 @@ async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, mac
     ...(await overlapsOn(host, wanted)).map(cause => newProblem('ids-overlap', { cause })),
   ];
   await markVerified(host, users);
-  const isCurrent = (user: User) => !hasExpired(user, view.wallMs);
   await matchSudo(host, users.filter(isCurrent));
+  problems.push(...((await endExpiredSessions(host, view, users, machine).catch(noted)) ?? []));
   const homes = await matchHomes(host, users, entries !== undefined);
   // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
   const known = await withSshKeys(host, users);

@@ -14,6 +14,7 @@ const integration = usersController({
   isOnLoopback: false,
   configDir: '/var/lib/clusteros',
   view: () => assert.fail(),
+  trustedMs: () => assert.fail(),
   counterparts: { ask: () => assert.fail() },
 });
 
@@ -72,6 +73,7 @@ function machine(): MemoryHost {
     );
     return {};
   });
+  host.programs.set('ps', () => ({}));
   host.programs.set('pkill', () => ({ exitCode: 1 }));
   host.programs.set('userdel', ([name = '']) => {
     edit('/etc/passwd', lines => lines.filter(line => !isNamed(name)(line)));

@@ -4,6 +4,7 @@ import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceRecord } from '../../../model/state/command.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import type { Context } from '../../../reconcile/definition.ts';
 import type { MaintenanceStep } from '../../../reconcile/step.ts';
 import { keepNodeConf } from '../config/node-conf.ts';
 import { slurmctld, slurmdbd } from '../daemons/daemons.ts';
@@ -15,6 +16,7 @@ import { RepeatedJobs } from '../unsaved-jobs/repeated-jobs.ts';
 import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
 import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
 import { endedAllocations, endedJobs } from './ended-jobs.ts';
+import { expiredWorkspaces } from './expired-workspaces.ts';
 import { keepNodes } from './node-states.ts';
 import { StrandedJobs } from './stranded-jobs.ts';
 import { submitterWatch } from './submitters.ts';
@@ -24,8 +26,9 @@ export function controllerMaintenance(parts: {
   readonly copies: Pick<Copies, 'problem'>;
   readonly queueUsers: QueueUsers;
   readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
+  readonly trustedMs?: Context['trustedMs'];
 }): readonly MaintenanceStep[] {
-  const { counterparts, copies, queueUsers, record } = parts;
+  const { counterparts, copies, queueUsers, record, trustedMs } = parts;
   return [
     {
       what: 'cannot update the machines in slurmctld',
@@ -63,6 +66,11 @@ export function controllerMaintenance(parts: {
       },
     },
     { what: 'cannot check who may submit jobs', warns: 'slurm-upkeep', run: submitterWatch(counterparts) },
+    {
+      what: 'cannot end the notebooks and editors of expired users',
+      warns: 'slurm-upkeep',
+      run: expiredWorkspaces(trustedMs),
+    },
     { what: 'cannot check the user IDs', run: queueUsers.check },
     {
       what: 'lost jobs have not been resubmitted yet',
