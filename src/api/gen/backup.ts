@@ -27,6 +27,7 @@ import type { ListVersionsRequest as _clusteros_v1_ListVersionsRequest, ListVers
 import type { ListVersionsResponse as _clusteros_v1_ListVersionsResponse, ListVersionsResponse__Output as _clusteros_v1_ListVersionsResponse__Output } from './clusteros/v1/ListVersionsResponse.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
 import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
+import type { Reinstatement as _clusteros_v1_Reinstatement, Reinstatement__Output as _clusteros_v1_Reinstatement__Output } from './clusteros/v1/Reinstatement.ts';
 import type { RestoreClusterRequest as _clusteros_v1_RestoreClusterRequest, RestoreClusterRequest__Output as _clusteros_v1_RestoreClusterRequest__Output } from './clusteros/v1/RestoreClusterRequest.ts';
 import type { RestoreClusterResponse as _clusteros_v1_RestoreClusterResponse, RestoreClusterResponse__Output as _clusteros_v1_RestoreClusterResponse__Output } from './clusteros/v1/RestoreClusterResponse.ts';
 import type { RestoreFilesRequest as _clusteros_v1_RestoreFilesRequest, RestoreFilesRequest__Output as _clusteros_v1_RestoreFilesRequest__Output } from './clusteros/v1/RestoreFilesRequest.ts';
@@ -71,6 +72,7 @@ export interface ProtoGrpcType {
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
       Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
       PlaceEffect: EnumTypeDefinition
+      Reinstatement: MessageTypeDefinition<_clusteros_v1_Reinstatement, _clusteros_v1_Reinstatement__Output>
       RestoreClusterRequest: MessageTypeDefinition<_clusteros_v1_RestoreClusterRequest, _clusteros_v1_RestoreClusterRequest__Output>
       RestoreClusterResponse: MessageTypeDefinition<_clusteros_v1_RestoreClusterResponse, _clusteros_v1_RestoreClusterResponse__Output>
       RestoreFilesRequest: MessageTypeDefinition<_clusteros_v1_RestoreFilesRequest, _clusteros_v1_RestoreFilesRequest__Output>

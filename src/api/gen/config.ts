@@ -9,6 +9,7 @@ import type { GetConfigRequest as _clusteros_v1_GetConfigRequest, GetConfigReque
 import type { GetConfigResponse as _clusteros_v1_GetConfigResponse, GetConfigResponse__Output as _clusteros_v1_GetConfigResponse__Output } from './clusteros/v1/GetConfigResponse.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
 import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
+import type { Reinstatement as _clusteros_v1_Reinstatement, Reinstatement__Output as _clusteros_v1_Reinstatement__Output } from './clusteros/v1/Reinstatement.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -26,6 +27,7 @@ export interface ProtoGrpcType {
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
       Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
       PlaceEffect: EnumTypeDefinition
+      Reinstatement: MessageTypeDefinition<_clusteros_v1_Reinstatement, _clusteros_v1_Reinstatement__Output>
     }
   }
 }

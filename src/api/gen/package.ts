@@ -14,6 +14,7 @@ import type { Package as _clusteros_v1_Package, Package__Output as _clusteros_v1
 import type { PackageServiceClient as _clusteros_v1_PackageServiceClient, PackageServiceDefinition as _clusteros_v1_PackageServiceDefinition } from './clusteros/v1/PackageService.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
 import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
+import type { Reinstatement as _clusteros_v1_Reinstatement, Reinstatement__Output as _clusteros_v1_Reinstatement__Output } from './clusteros/v1/Reinstatement.ts';
 import type { RemovePackagesRequest as _clusteros_v1_RemovePackagesRequest, RemovePackagesRequest__Output as _clusteros_v1_RemovePackagesRequest__Output } from './clusteros/v1/RemovePackagesRequest.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -37,6 +38,7 @@ export interface ProtoGrpcType {
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
       Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
       PlaceEffect: EnumTypeDefinition
+      Reinstatement: MessageTypeDefinition<_clusteros_v1_Reinstatement, _clusteros_v1_Reinstatement__Output>
       RemovePackagesRequest: MessageTypeDefinition<_clusteros_v1_RemovePackagesRequest, _clusteros_v1_RemovePackagesRequest__Output>
     }
   }

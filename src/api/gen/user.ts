@@ -37,6 +37,7 @@ import type { ListVersionsResponse as _clusteros_v1_ListVersionsResponse, ListVe
 import type { MemberAccount as _clusteros_v1_MemberAccount, MemberAccount__Output as _clusteros_v1_MemberAccount__Output } from './clusteros/v1/MemberAccount.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
 import type { Place as _clusteros_v1_Place, Place__Output as _clusteros_v1_Place__Output } from './clusteros/v1/Place.ts';
+import type { Reinstatement as _clusteros_v1_Reinstatement, Reinstatement__Output as _clusteros_v1_Reinstatement__Output } from './clusteros/v1/Reinstatement.ts';
 import type { RemoveUserRequest as _clusteros_v1_RemoveUserRequest, RemoveUserRequest__Output as _clusteros_v1_RemoveUserRequest__Output } from './clusteros/v1/RemoveUserRequest.ts';
 import type { RepairProjectRequest as _clusteros_v1_RepairProjectRequest, RepairProjectRequest__Output as _clusteros_v1_RepairProjectRequest__Output } from './clusteros/v1/RepairProjectRequest.ts';
 import type { RepairProjectResponse as _clusteros_v1_RepairProjectResponse, RepairProjectResponse__Output as _clusteros_v1_RepairProjectResponse__Output } from './clusteros/v1/RepairProjectResponse.ts';
@@ -96,6 +97,7 @@ export interface ProtoGrpcType {
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
       Place: MessageTypeDefinition<_clusteros_v1_Place, _clusteros_v1_Place__Output>
       PlaceEffect: EnumTypeDefinition
+      Reinstatement: MessageTypeDefinition<_clusteros_v1_Reinstatement, _clusteros_v1_Reinstatement__Output>
       RemoveUserRequest: MessageTypeDefinition<_clusteros_v1_RemoveUserRequest, _clusteros_v1_RemoveUserRequest__Output>
       RepairProjectRequest: MessageTypeDefinition<_clusteros_v1_RepairProjectRequest, _clusteros_v1_RepairProjectRequest__Output>
       RepairProjectResponse: MessageTypeDefinition<_clusteros_v1_RepairProjectResponse, _clusteros_v1_RepairProjectResponse__Output>

@@ -10,6 +10,7 @@ export interface ApplyConfigRequest {
   'force'?: (boolean);
   'webhook'?: (string);
   'heartbeatUrl'?: (string);
+  'reinstate'?: readonly (string)[];
   '_version'?: "version";
 }
 
@@ -21,5 +22,6 @@ export interface ApplyConfigRequest__Output {
   'force': (boolean);
   'webhook': (string);
   'heartbeatUrl': (string);
+  'reinstate': (string)[];
   '_version'?: "version";
 }

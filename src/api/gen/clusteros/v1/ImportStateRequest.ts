@@ -6,6 +6,7 @@ export interface ImportStateRequest {
   'content'?: (Buffer | Uint8Array | string);
   'dryRun'?: (boolean);
   'version'?: (number | string | Long);
+  'reinstate'?: readonly (string)[];
   '_version'?: "version";
 }
 
@@ -13,5 +14,6 @@ export interface ImportStateRequest__Output {
   'content': (Buffer);
   'dryRun': (boolean);
   'version'?: (number);
+  'reinstate': (string)[];
   '_version'?: "version";
 }

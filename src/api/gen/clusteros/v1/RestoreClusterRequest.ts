@@ -5,10 +5,12 @@ export interface RestoreClusterRequest {
   'backup'?: (string);
   'dryRun'?: (boolean);
   'onlyKubernetes'?: (boolean);
+  'reinstate'?: readonly (string)[];
 }
 
 export interface RestoreClusterRequest__Output {
   'backup': (string);
   'dryRun': (boolean);
   'onlyKubernetes': (boolean);
+  'reinstate': (string)[];
 }
