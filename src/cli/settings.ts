@@ -9,11 +9,12 @@ import { planLines } from './file-plan.ts';
 import { followOperation, patiently } from './follow.ts';
 import { print } from './output.ts';
 import { withProgress } from './progress.ts';
+import { confirmReinstatements, type ReinstateFlags, reinstatementText } from './reinstate.ts';
 import type { Shell } from './shell.ts';
 import { confirm, hint, note, plain } from './shell.ts';
 import type { Session } from './verb.ts';
 
-export interface ChangeFlags {
+export interface ChangeFlags extends ReinstateFlags {
   /** Only show the changes. */
   readonly dryRun: boolean;
   /** Do not ask for confirmation. */
@@ -47,13 +48,16 @@ const pendingText = ({ pending }: Pick<ConfigChange__Output, 'pending'>) =>
  */
 export async function applyChange(
   session: Session,
-  { dryRun, yes = false, expected = 'apply', showsResults, continues, onPlan }: ChangeFlags,
-  send: (options: { dryRun: boolean; force: boolean }, previewed?: number) => Promise<ConfigChange__Output>,
+  { dryRun, yes = false, expected = 'apply', showsResults, continues, onPlan, reinstate = [] }: ChangeFlags,
+  send: (
+    options: { dryRun: boolean; force: boolean; reinstate: readonly string[] },
+    previewed?: number,
+  ) => Promise<ConfigChange__Output>,
 ): Promise<number> {
   const { client, shell } = session;
   const plan = await withProgress(
     session,
-    send({ dryRun: true, force: false }),
+    send({ dryRun: true, force: false, reinstate }),
     async () => 'checking the changes',
   );
   if (continues && !dryRun && plan.changes.length === 0) return exitCode.done;
@@ -67,14 +71,16 @@ export async function applyChange(
     return exitCode.done;
   }
   const force = plan.disruptions.length > 0;
-  if (force && !yes) for (const line of ['Planned changes:', ...plan.changes]) note(shell, line);
+  if ((force || plan.reinstatements.length > 0) && !yes)
+    for (const line of ['Planned changes:', ...plan.changes]) note(shell, line);
   for (const line of planLines(plan.plan)) note(shell, line);
+  const confirmed = await confirmReinstatements(shell, plan.reinstatements, { reinstate, yes });
   if (!yes && plan.plan) await onPlan?.(plan.plan);
   if (force)
     await confirm(shell, plan.disruptions.map(each => `This will ${plain(each)}.`).join('\n'), expected, yes);
   const saved = await withProgress(
     session,
-    send({ dryRun: false, force }, plan.version),
+    send({ dryRun: false, force, reinstate: confirmed }, plan.version),
     async () => pendingText(await client.getConfig()) || 'saving the changes',
   );
   await printChange(session, saved, false);
@@ -132,7 +138,13 @@ export function printChange(session: Session, change: ConfigChange__Output, isPl
   const lines = [
     ...change.changes,
     ...(isPlan
-      ? [...change.disruptions.map(each => `this will ${each}`), ...planLines(change.plan), ...change.idle]
+      ? [
+          ...[...change.disruptions, ...change.reinstatements.map(reinstatementText)].map(
+            each => `this will ${each}`,
+          ),
+          ...planLines(change.plan),
+          ...change.idle,
+        ]
       : []),
   ];
   return print(session, change, lines.map(line => `${plain(line)}\n`).join(''));

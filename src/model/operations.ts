@@ -34,8 +34,8 @@ export const specs = {
   'check-backup': z.object({ readsAll: z.boolean() }),
   /** Restores files for the user whose UID is the operation's token; 0 for an administrator. */
   'restore-files': restoreRequest,
-  /** Restores a lost cluster from this backup. */
-  restore: z.object({ backup: text, cluster: text, hasHomes: z.boolean() }),
+  /** Restores a lost cluster from this backup. `reinstate`: the names whose removed accounts, keys and rights may come back. */
+  restore: z.object({ backup: text, cluster: text, hasHomes: z.boolean(), reinstate: texts.exactOptional() }),
 };
 
 export type OperationKind = keyof typeof specs;

@@ -161,6 +161,9 @@ export const noUsers: UserSettings = {
 export const hasExpired = ({ expires }: Pick<User, 'expires'>, wallMs: number): boolean =>
   expires !== undefined && wallMs >= startOfDayMs(expires);
 
+/** The base64 text of an SSH key, without its type and its comment. */
+export const encodedKey = (line: string): string => line.split(' ')[1] ?? '';
+
 /** Returns the users with all their groups, including those of their projects. */
 export const withProjectGroups = ({ users, projects }: UserSettings): readonly User[] =>
   users.map(user => {

@@ -30,9 +30,14 @@ export interface OperationContext {
   addPackage(name: string): Promise<void>;
   /**
    * Restores the state in the backup of a lost cluster. Resolves with a description of each section that it could not restore.
+   * @param reinstate the names whose removed accounts, keys and rights may come back
    * @param keepsAfter a log index. Sections that have changed after it stay as they are
    */
-  restoreState(backup: string, keepsAfter?: number): Promise<readonly string[]>;
+  restoreState(
+    backup: string,
+    reinstate: readonly string[] | undefined,
+    keepsAfter?: number,
+  ): Promise<readonly string[]>;
   /** Lets the users restore from the backups of a lost cluster, and of those that it was restored from. */
   inheritBackups(cluster: string, backup: string): Promise<void>;
   /** Undefined if the member uses a section of the configuration. Otherwise, says what it does about that, if it has said so. */

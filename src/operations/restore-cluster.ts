@@ -52,7 +52,7 @@ export const restoreCluster: Sequence<'restore'> = {
       name: 'settings',
       limitMs,
       async run(context, { spec }) {
-        await context.restoreState(await stateIn(context, spec.backup));
+        await context.restoreState(await stateIn(context, spec.backup), spec.reinstate);
       },
     },
     untilUsed('mount', 'home'),
@@ -78,7 +78,7 @@ export const restoreCluster: Sequence<'restore'> = {
       name: 'other-settings',
       limitMs,
       async run(context, { id, spec }) {
-        const left = await context.restoreState(await stateIn(context, spec.backup), id);
+        const left = await context.restoreState(await stateIn(context, spec.backup), spec.reinstate, id);
         if (left.length > 0) throw new StepFailure('not-restored', left.join('; '));
       },
     },

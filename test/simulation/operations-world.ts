@@ -50,7 +50,8 @@ export const starters = {
       overwrite: false,
       dryRun: false,
     }),
-  restore: admin => restoreCluster(admin, { backup: backupId, dryRun: false, onlyKubernetes: false }),
+  restore: admin =>
+    restoreCluster(admin, { backup: backupId, dryRun: false, onlyKubernetes: false, reinstate: [] }),
   rename: (admin, { id }) =>
     renameMember(admin, { member: id, name: `new-${id.slice(0, 4)}`, dryRun: false }),
   remove: admin => leaveCluster(admin, { dryRun: false }),

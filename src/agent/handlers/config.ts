@@ -36,6 +36,8 @@ import type { Blame } from './config-file.ts';
 import { blameField, configFrom, configText, readConfig } from './config-file.ts';
 import { leftOut } from './config-omissions.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
+import { remainingAccess } from './remaining-access.ts';
+import { refuseReinstatements, settingsAfter, withRemovals } from './removals.ts';
 import { exclusiveOf } from './services.ts';
 
 type Sections = Partial<Record<Section, object>>;
@@ -114,11 +116,12 @@ function refuseWhileHeld(
 
 /** Lets each controller validate its section. Changes nothing. */
 export async function planSections(
-  { agent, host }: AdminContext,
+  admin: AdminContext,
   view: ClusterView,
   wanted: Sections,
   context: ChangeContext,
 ): Promise<Plan> {
+  const { agent, host } = admin;
   const command = {
     kind: 'configure',
     from: {} as Record<string, number>,
@@ -167,6 +170,8 @@ export async function planSections(
   refuseWhileHeld({ agent }, command.sections);
   if (command.sections.members)
     plan.disruptions.push(...(await tagDisruptions({ agent, host }, view, command.sections.members)));
+  if (command.sections.users)
+    plan.changes.push(...(await remainingAccess(admin, view, settingsAfter(view, command))));
   return plan;
 }
 
@@ -179,6 +184,8 @@ export const packagesForAll = ({ packages }: Pick<ClusterConfig, 'packages'>): r
 interface ChangeOptions {
   readonly dryRun: boolean;
   readonly force?: boolean;
+  /** The names whose removed accounts, keys and rights may come back. */
+  readonly reinstate?: readonly string[];
   /** The version on which the change is based. Without it, the change is made to whatever is current. */
   readonly version?: number | undefined;
   /** Settings that are stored as secrets, and so are not in the document. */
@@ -197,10 +204,9 @@ interface ChangeOptions {
 }
 
 /** A file from before a setting was made, or from another cluster, would undo it without saying so. */
-function resetsBy(given: unknown, view: ClusterView, { sections: next }: Plan['command']): readonly string[] {
+function resetsBy(given: unknown, view: ClusterView, command: Plan['command']): readonly string[] {
   if (given === undefined) return [];
-  const changed = Object.entries(next).map(([section, settings]) => [section, { version: 0, settings }]);
-  const after = presentConfig({ settings: { ...view.settings, ...Object.fromEntries(changed) } });
+  const after = presentConfig(settingsAfter(view, command));
   // The next ID rises by itself.
   const paths = leftOut(given, presentConfig(view), after).filter(path => path !== 'lastId');
   return paths.length === 0 ? [] : [`reset what the file leaves out: ${paths.join(', ')}`];
@@ -266,6 +272,7 @@ export async function changeConfig(
     const after = configFrom(edit(presentConfig(view)), options.blame ?? blameField);
     const { command, changes, disruptions, files } = await planDocument(admin, view, after, options);
     const idle = idleAfter(presentConfig(view), after, await circumstancesOf(admin, view));
+    const { command: recorded, reinstatements } = withRemovals(view, command, options);
     if (dryRun || changes.length === 0)
       return {
         changes,
@@ -275,7 +282,9 @@ export async function changeConfig(
         idle,
         operations: [],
         plan: files,
+        reinstatements,
       };
+    refuseReinstatements(reinstatements);
     if (disruptions.length > 0 && !force)
       throw rejected(
         'disruptive',
@@ -285,7 +294,7 @@ export async function changeConfig(
     try {
       await commitPlan(admin, {
         changes,
-        command: version === undefined ? command : { ...command, from: all },
+        command: version === undefined ? recorded : { ...recorded, from: { ...recorded.from, ...all } },
       });
     } catch (error) {
       const hasLost = error instanceof Refusal && error.reason === 'settings-changed-meanwhile';
@@ -311,6 +320,7 @@ export async function changeConfig(
       idle,
       operations,
       plan: null,
+      reinstatements: [],
     };
   }
 }

@@ -60,11 +60,13 @@ export function operationContextOf(admin: AdminContext): OperationContext {
       if (key) await replaceKey(admin, service, key, service !== 'k3s');
     },
     addPackage: async name => void (await addPackages(admin, { names: [name], tags: {}, dryRun: false })),
-    restoreState: (text, keepsAfter) =>
-      restoreState(admin, text, { dryRun: false, isNewCluster: true, keepsAfter }).then(
+    restoreState: (text, reinstate, keepsAfter) =>
+      restoreState(admin, text, { dryRun: false, isNewCluster: true, reinstate, keepsAfter }).then(
         ({ skipped }) => skipped,
         error => {
-          throw error.reason === 'bad-backup' ? new StepFailure(error.reason, error.message) : error;
+          throw ['bad-backup', 'reinstates'].includes(error.reason)
+            ? new StepFailure(error.reason, error.message)
+            : error;
         },
       ),
     inheritBackups: (cluster, text) => inheritBackups(admin, cluster, text),

@@ -5,6 +5,7 @@ import type { FilePlan } from '../../model/file-plan.ts';
 import { isShared, projectsFolder, sharedFolder, storageInUse } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
 import { restoreRequest } from '../../model/restore-request.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { SignedRequest } from '../../model/signed-request.ts';
 import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
 import { restoreCluster as clusterSequence, restoreKubernetes } from '../../operations/restore-cluster.ts';
@@ -16,7 +17,8 @@ import type { AdminContext, Handler } from '../request/handler.ts';
 import { denied, invalid, notFound, rejected } from '../request/refusal.ts';
 import { signerOf } from '../request/signer.ts';
 import { askRunner, runnerOf } from './backups.ts';
-import { restoreState } from './state-backup.ts';
+import { refuseReinstatements } from './removals.ts';
+import { backupFrom, restoreState } from './state-backup.ts';
 
 interface Requester {
   /** 0 for an administrator. */
@@ -113,12 +115,13 @@ export const getRestoreStatus: Handler<'GetRestoreStatus'> = async (admin, { cre
 
 export const restoreCluster: Handler<'RestoreCluster'> = async (
   admin,
-  { backup, dryRun, onlyKubernetes },
+  { backup, dryRun, onlyKubernetes, reinstate },
 ) => {
   const [running] = runningOperations(admin.agent.state, 'restore');
   if (running?.spec.backup === backup && !dryRun) return { operation: running.id };
   if (running && !dryRun) throw rejected('already-running', refusalTexts['already-running']);
-  const found = (await askRunner(admin, 'backup.list', { uid: 0 })).find(({ id }) => id === backup);
+  const backups = await askRunner(admin, 'backup.list', { uid: 0 });
+  const found = backups.find(({ id }) => id === backup);
   if (!found) throw notFound('no-such-backup', `backup ${backup} not found`);
   const spec = { backup, cluster: found.cluster, hasHomes: found.hasHomes };
   if (onlyKubernetes && !(await askRunner(admin, 'backup.extractObjects', { backup })))
@@ -128,10 +131,31 @@ export const restoreCluster: Handler<'RestoreCluster'> = async (
       ? {}
       : { operation: await openOperation(admin, restoreKubernetes, admin.agent.options.id, spec) };
   const state = await askRunner(admin, 'backup.state', { backup });
-  const { changes } = await restoreState(admin, state, { dryRun: true, isNewCluster: true });
-  if (dryRun) return { changes, plan: found.hasHomes ? await planOf(admin, found) : null };
-  return { changes, operation: await openOperation(admin, clusterSequence, admin.agent.options.id, spec) };
+  const { later, notes } = await lastStateOf(admin, backups, found);
+  const preview = await restoreState(admin, state, { dryRun: true, isNewCluster: true, reinstate, later });
+  const { reinstatements } = preview;
+  const changes = [...preview.changes, ...notes];
+  if (dryRun) return { changes, reinstatements, plan: found.hasHomes ? await planOf(admin, found) : null };
+  refuseReinstatements(reinstatements);
+  const confirmed = reinstate.length > 0 ? { ...spec, reinstate } : spec;
+  return {
+    changes,
+    operation: await openOperation(admin, clusterSequence, admin.agent.options.id, confirmed),
+  };
 };
+
+/** The state in the newest backup of the cluster that has made `chosen`, unless that is `chosen` itself. @param backups newest first */
+async function lastStateOf(admin: AdminContext, backups: readonly Backup[], chosen: Backup) {
+  const { id } = backups.find(({ cluster }) => cluster === chosen.cluster) ?? chosen;
+  if (id === chosen.id) return { notes: [] };
+  try {
+    return { later: backupFrom(await askRunner(admin, 'backup.state', { backup: id })), notes: [] };
+  } catch (error) {
+    // That may be why the operator has chosen an older one.
+    const cause = `cannot read the newer backup ${id} (${messageOf(error)})`;
+    return { notes: [`${cause}, so the users, keys and rights that were removed before it come back`] };
+  }
+}
 
 /** The list of the backups has no number of files. A cluster without a storage gets the one in the backup, whose room is unknown. */
 async function planOf(admin: AdminContext, { bytes }: Backup): Promise<FilePlan> {

@@ -15,6 +15,7 @@ import {
 } from '../../model/home.ts';
 import { nestingMax } from '../../model/limits.ts';
 import { settingsIn as packagesIn } from '../../model/packages.ts';
+import { removalsSection } from '../../model/removals.ts';
 import { ifReadable } from '../../model/section.ts';
 import { type ClusterState, clusterVersionMax } from '../../model/state/cluster-state.ts';
 import { count, isTooDeep, settings, table, text, texts } from '../../model/state/shapes.ts';
@@ -24,6 +25,7 @@ import type { AdminContext, Handler } from '../request/handler.ts';
 import { invalid, Refusal, rejected } from '../request/refusal.ts';
 import { commitPlan, packagesForAll, planSections } from './config.ts';
 import { untilCaughtUp } from './leader.ts';
+import { refuseReinstatements, withRemovals } from './removals.ts';
 
 export interface StateBackup {
   /** Creation time on the agent's wall clock, in milliseconds since the Unix epoch. */
@@ -188,12 +190,23 @@ interface RestoreOptions {
   readonly keepsAfter?: number | undefined;
   /** The version of the configuration that the operator's preview was made from. */
   readonly version?: number | undefined;
+  /** The names whose removed accounts, keys and rights may come back. */
+  readonly reinstate?: readonly string[] | undefined;
+  /** A later backup of the lost cluster, which shows what that has removed since. */
+  readonly later?: Restorable | undefined;
+}
+
+/** Whether this cluster has made the backup, or has taken the place of the one that did. */
+function isOwnBackup(json: string, state: ClusterState): boolean {
+  const { data } = z.object({ clusterId: text.min(1) }).safeParse(JSON.parse(json));
+  const { restoredFrom = [] } = ifReadable(() => backupSettingsIn(state)) ?? {};
+  return data !== undefined && [state.clusterId, ...restoredFrom].includes(data.clusterId);
 }
 
 async function planRestore(
   admin: AdminContext,
   json: string,
-  { dryRun, isNewCluster, keepsAfter = Number.POSITIVE_INFINITY }: RestoreOptions,
+  { dryRun, isNewCluster, keepsAfter = Number.POSITIVE_INFINITY, reinstate, later }: RestoreOptions,
 ) {
   const { state, options } = admin.agent;
   const kept = backupFrom(json);
@@ -218,7 +231,8 @@ async function planRestore(
     ...packagesForAll(ifReadable(() => packagesIn(kept)) ?? { packages: [] }),
     ...(isNewCluster ? storagePackages : []),
   ];
-  const plan = await planSections(admin, admin.agent.view(), wanted, {
+  const view = admin.agent.view();
+  const plan = await planSections(admin, view, wanted, {
     isRestored: true,
     isDryRun: dryRun,
     packages,
@@ -226,9 +240,15 @@ async function planRestore(
   const users = plan.refusals.find(({ section }) => section === 'users');
   if (isNewCluster && users) throw new Error(users.refused);
   const absent = differing.filter(each => !kept.settings[each] && !isNewCluster && each !== 'members');
-  const unknown = Object.keys(kept.settings).filter(name => !sections.some(each => each === name));
+  const unknown = Object.keys(kept.settings).filter(name => ![...sections, removalsSection].includes(name));
+  const { command, reinstatements } = withRemovals(view, plan.command, {
+    reinstate,
+    backup: kept,
+    later: isOwnBackup(json, state) ? view : later,
+  });
   return {
-    command: { ...plan.command, secrets: { ...plan.command.secrets, ...secrets }, voting: kept.voting },
+    command: { ...command, secrets: { ...command.secrets, ...secrets }, voting: kept.voting },
+    reinstatements,
     changes: [
       ...votingChanges(kept, state),
       ...Object.keys(secrets).map(name => `secret ${name}: restored`),
@@ -254,16 +274,17 @@ export async function restoreState(admin: AdminContext, json: string, options: R
   const version = configVersion(admin.agent.state);
   if (version !== (options.version ?? version))
     throw rejected('settings-changed-meanwhile', refusalTexts['settings-changed-meanwhile']);
-  const { command, changes, notes, skipped } = await planRestore(admin, json, options).catch(
+  const { command, changes, notes, skipped, reinstatements } = await planRestore(admin, json, options).catch(
     (error: Error) => {
       throw error instanceof Refusal
         ? error
         : invalid('bad-backup', `cannot restore this backup: ${error.message}`);
     },
   );
+  if (!dryRun) refuseReinstatements(reinstatements);
   if (!dryRun && changes.length > 0)
     await commitPlan(admin, { command, changes: ['restored a backup', ...changes] });
-  return { changes: [...changes, ...notes, ...skipped], skipped, version };
+  return { changes: [...changes, ...notes, ...skipped], skipped, version, reinstatements };
 }
 
 /** Returns a backup that includes every change committed before the call. */

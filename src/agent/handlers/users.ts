@@ -5,7 +5,7 @@ import type { User } from '../../api/gen/clusteros/v1/User.ts';
 import { remotePort } from '../../api/limits.ts';
 import { type AccessEntry, isPersonal, isSameLogin } from '../../model/access.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { hasExpired, settingsIn } from '../../model/users.ts';
+import { hasExpired, removedUsers, settingsIn } from '../../model/users.ts';
 import { addressOf } from '../address.ts';
 import { codeLifeMs } from '../identity/sign-ins.ts';
 import type { Handler } from '../request/handler.ts';
@@ -49,14 +49,17 @@ export const addUser: Handler<'AddUser'> = async (admin, { user, tailscaleLogin,
   if (user?.renumberIn.length === 0) delete added.renumberIn;
   const edit = (config: ClusterConfig) => {
     refuseIfKnown(config);
+    // A file may have removed an earlier user of this name, and kept her entry. It must not count again for another person.
+    const wasRemoved = removedUsers(settingsIn(admin.agent.state)).some(each => each.name === name);
+    const entries = config.access.filter(each => !(wasRemoved && isPersonal(each) && each.account === name));
     return {
       ...config,
       lastId: Math.max(config.lastId, lastId),
       users: [...config.users, { ...added, ...fields }],
-      access: withLogin(config.access, tailscaleLogin, name),
+      access: withLogin(entries, tailscaleLogin, name),
     };
   };
-  return await changeConfig(admin, edit, { ...options, besides });
+  return await changeConfig(admin, edit, { ...options, besides, reinstate: [name] });
 };
 
 export const removeUser: Handler<'RemoveUser'> = (admin, { name, ...options }) => {

@@ -69,7 +69,7 @@ export function addAccess(program: Verb): void {
           { who, role, account: account ?? entries.find(each => isSame(each.who, who))?.account },
         ],
       });
-      return changeConfig(session, { dryRun }, add);
+      return changeConfig(session, { dryRun, reinstate: [who] }, add);
     });
   access
     .verb('revoke', 'Revoke access from a user, domain or tag.', detailFormats, moveTimeoutMsDefault)
@@ -100,7 +100,7 @@ function addNetworks(access: Verb): void {
     'allow',
     'Let users open the web page from a network, with a link from "clusterctl user sign-in". Without Tailscale, the connection is not encrypted.',
   ).run((session, { dryRun }, network: string) =>
-    changeConfig(session, { dryRun }, ({ pageNetworks }) => ({
+    changeConfig(session, { dryRun, reinstate: [network] }, ({ pageNetworks }) => ({
       pageNetworks: [...new Set([...pageNetworks, network])],
     })),
   );

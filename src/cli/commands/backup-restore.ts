@@ -13,6 +13,12 @@ import { followOperation } from '../follow.ts';
 import { installTimeoutMs } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { withProgress } from '../progress.ts';
+import {
+  confirmReinstatements,
+  type ReinstateFlags,
+  reinstatementText,
+  reinstateOption,
+} from '../reinstate.ts';
 import { confirm, note, plain, type Shell } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import type { RepositoryFlags } from './backup-repository.ts';
@@ -27,7 +33,7 @@ const examples = `Examples:
   clusterctl backup restore --all --from /mnt/usb/backup --password-file password   # in a new cluster
 `;
 
-interface Flags extends RepositoryFlags {
+interface Flags extends RepositoryFlags, ReinstateFlags {
   readonly user?: string;
   readonly all: boolean;
   readonly kubernetes: boolean;
@@ -66,6 +72,7 @@ export function addRestore(backup: Verb): void {
     )
     .option('--to <FOLDER>', 'restore into this folder, and leave the original alone')
     .option('--overwrite', 'also replace files that exist', false)
+    .option(...reinstateOption)
     .option('--from <REPOSITORY>', 'first make this the repository of the cluster');
   withRepositoryFlags(verb).run(restore);
 }
@@ -186,17 +193,27 @@ const progressIn = ({ state, text }: { readonly state: string; readonly text: st
 
 async function restoreCluster(
   session: Session,
-  { dryRun, yes }: Flags,
+  { dryRun, yes, reinstate = [] }: Flags,
   { id, atMs }: Backup__Output,
 ): Promise<void> {
   const { client, shell } = session;
-  const { changes, plan } = await whileReading(session, client.restoreCluster({ backup: id, dryRun: true }));
+  const { changes, plan, reinstatements } = await whileReading(
+    session,
+    client.restoreCluster({ backup: id, dryRun: true, reinstate }),
+  );
   for (const change of [...changes, ...planLines(plan)]) note(shell, change);
   const source = sourceText(shell, id, atMs);
   const what = `This will replace the users, the settings and the accounting history with those of ${source}, and restore the files and Kubernetes.`;
-  if (dryRun) return note(shell, `${what} Nothing was changed.`);
+  if (dryRun) {
+    for (const each of reinstatements) note(shell, `This will ${reinstatementText(each)}.`);
+    return note(shell, `${what} Nothing was changed.`);
+  }
+  const confirmed = await confirmReinstatements(shell, reinstatements, { reinstate, yes });
   await confirm(shell, what, 'restore', yes);
-  const { operation } = await whileReading(session, client.restoreCluster({ backup: id }));
+  const { operation } = await whileReading(
+    session,
+    client.restoreCluster({ backup: id, reinstate: confirmed }),
+  );
   note(shell, 'The restore has started, and continues if you press Ctrl-C.');
   await followOperation(session, operation, {
     live: async step => (step === 'files' ? progressIn(await client.getRestoreStatus()) : ''),
@@ -223,19 +240,28 @@ async function restoreKubernetes(session: Session, { backup: wanted, dryRun, yes
   await print(session, { backup: found.id, operation }, `Restored the Kubernetes objects from ${source}.\n`);
 }
 
-async function importState(session: Session, { dryRun, yes }: Flags, file: string): Promise<void> {
+async function importState(
+  session: Session,
+  { dryRun, yes, reinstate = [] }: Flags,
+  file: string,
+): Promise<void> {
   const { client, shell } = session;
   const content = await readInput(file);
-  const { changes, version } = await withProgress(
+  const { changes, version, reinstatements } = await withProgress(
     session,
-    client.importState({ content, dryRun: true }),
+    client.importState({ content, dryRun: true, reinstate }),
     async () => 'checking the changes',
   );
-  await print(session, { changes }, changes.map(change => `${plain(change)}\n`).join(''));
+  const lines = [
+    ...changes,
+    ...(dryRun ? reinstatements.map(each => `this will ${reinstatementText(each)}`) : []),
+  ];
+  await print(session, { changes, reinstatements }, lines.map(line => `${plain(line)}\n`).join(''));
   if (changes.length === 0)
     return note(shell, 'The cluster already matches the backup. Nothing was changed.');
   if (dryRun) return note(shell, 'Nothing was changed.');
+  const confirmed = await confirmReinstatements(shell, reinstatements, { reinstate, yes });
   await confirm(shell, 'This will change the running cluster as shown above.', 'restore', yes);
-  await client.importState({ content, version });
+  await client.importState({ content, version, reinstate: confirmed });
   note(shell, 'Restored the backup.');
 }

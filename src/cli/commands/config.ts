@@ -8,6 +8,7 @@ import { readInput } from '../files.ts';
 import { installTimeoutMs } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { withProgress } from '../progress.ts';
+import { reinstateOption } from '../reinstate.ts';
 import type { ChangeFlags } from '../settings.ts';
 import { applyChange, isStale, printChange } from '../settings.ts';
 import { note } from '../shell.ts';
@@ -40,10 +41,11 @@ export function addConfig(program: Verb): void {
   ).run(diff);
   withFile(
     'apply',
-    'Apply a configuration file. Makes all of its changes, or none. Asks before it removes a user, ends a job, or resets what the file leaves out.',
+    'Apply a configuration file. Makes all of its changes, or none. Asks before it removes a user or brings one back, ends a job, or resets what the file leaves out.',
   )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
+    .option(...reinstateOption)
     .run(async (session, flags: FileFlags) => {
       const request = await requestFrom(flags.file);
       // What the operator has confirmed must be all that happens.
@@ -51,7 +53,9 @@ export function addConfig(program: Verb): void {
         session.client.applyConfig({
           ...request,
           ...options,
-          ...(options.force && !flags.yes && version !== undefined && { version }),
+          ...((options.force || options.reinstate.length > 0) &&
+            !flags.yes &&
+            version !== undefined && { version }),
         }),
       );
     });
@@ -64,6 +68,7 @@ export function addConfig(program: Verb): void {
     )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
+    .option(...reinstateOption)
     .run(edit);
 }
 

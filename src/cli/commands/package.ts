@@ -69,7 +69,7 @@ export function addPackage(program: Verb): void {
         if (key.includes('PRIVATE KEY'))
           throw usageError(`${flags.key} contains a private key`, 'use the public key');
         const added = { name, url, suite, components, key: key.toString('base64') };
-        return change(session, flags, ({ aptSources: sources }) => ({
+        return change(session, { ...flags, reinstate: [name] }, ({ aptSources: sources }) => ({
           aptSources: [...sources.filter(each => each.name !== name), added],
         }));
       },

@@ -11,7 +11,7 @@ import { runLocal } from '../local-program.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { quotaField, quotaOption } from '../quota.ts';
-import { changeConfig, configOf } from '../settings.ts';
+import { type ChangeFlags, changeConfig, configOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
@@ -71,7 +71,7 @@ export function addProject(program: Verb): void {
     .option('--no-public', 'let only the users of the project read the files')
     .run(set);
   change('remove', 'Remove all users from a project. Keeps its folder and its files.').run(
-    (session, { dryRun }, name: string) => changeProject(session, dryRun, name, () => []),
+    (session, { dryRun }, name: string) => changeProject(session, { dryRun }, name, () => []),
   );
   project
     .verb(
@@ -124,7 +124,7 @@ async function add(
   { user: members = [], quota, public: isPublic, dryRun }: Flags,
   name: string,
 ): Promise<number> {
-  const code = await changeConfig(session, { dryRun }, ({ projects }) => {
+  const code = await changeConfig(session, { dryRun, reinstate: [name, ...members] }, ({ projects }) => {
     if (projects.some(each => each.name === name))
       throw new CliError(exitCode.failed, `project ${name} already exists`, 'run "clusterctl project set"');
     return { projects: [...projects, { name, members, public: isPublic, ...quotaField(quota) }] };
@@ -140,7 +140,7 @@ function set(
 ): Promise<number> {
   if (user.length + removeUser.length === 0 && quota === undefined && isPublic === undefined)
     throw usageError('no change was given', 'run "clusterctl project set --help"');
-  return changeProject(session, dryRun, name, ({ members, ...rest }) => [
+  return changeProject(session, { dryRun, reinstate: [name, ...user] }, name, ({ members, ...rest }) => [
     {
       ...rest,
       ...quotaField(quota),
@@ -153,11 +153,11 @@ function set(
 /** Replaces a project with the results of `edit`. */
 function changeProject(
   session: Session,
-  dryRun: boolean,
+  flags: ChangeFlags,
   name: string,
   edit: (project: Project) => Project[],
 ): Promise<number> {
-  return changeConfig(session, { dryRun }, ({ projects }) => {
+  return changeConfig(session, flags, ({ projects }) => {
     if (!projects.some(each => each.name === name))
       throw new CliError(exitCode.notFound, `project ${name} not found`, 'run "clusterctl project list"');
     return { projects: projects.flatMap(each => (each.name === name ? edit(each) : each)) };

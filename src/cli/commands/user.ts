@@ -231,7 +231,7 @@ function changeUser(
   edit: (user: User) => User,
   dryRun: boolean,
 ): Promise<number> {
-  return changeConfig(session, { dryRun }, ({ users }) => {
+  return changeConfig(session, { dryRun, reinstate: [name] }, ({ users }) => {
     if (!users.some(each => each.name === name))
       throw new CliError(exitCode.notFound, `user ${name} not found`, 'run "clusterctl user list"');
     return { users: users.map(user => (user.name === name ? edit(user) : user)) };

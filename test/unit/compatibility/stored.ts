@@ -31,6 +31,7 @@ import { shareShape } from '../../../src/model/division.ts';
 import { knownIdsShape } from '../../../src/model/former-ids.ts';
 import { k3sShape } from '../../../src/model/k3s.ts';
 import { specs } from '../../../src/model/operations.ts';
+import { removalsShape } from '../../../src/model/removals.ts';
 import { takeover } from '../../../src/model/requests.ts';
 import { formerStateShape, stateShape } from '../../../src/model/state/cluster-state.ts';
 import { commands } from '../../../src/model/state/command.ts';
@@ -87,6 +88,7 @@ export const stored = {
     'each section of the configuration, in the log',
     anyOf({ ...sectionShapes, k3s: k3sShape }),
   ),
+  removals: at([], 'the users, keys and rights that were removed, in the log', removalsShape),
   secrets: at(
     [],
     'secrets, sealed with a key derived from the cluster key, in the log',
