@@ -5,8 +5,9 @@ import { quoted } from './quoted.ts';
 import { confirm, note, plain, type Shell } from './shell.ts';
 
 export const reinstateOption = [
-  '--reinstate <NAME...>',
-  'bring back these removed users, logins or networks, or their removed keys and rights. --yes does not do that',
+  '--reinstate <NAME>',
+  'bring back this removed user, login or network, or its removed keys and rights, which --yes does not; can be repeated',
+  (name: string, earlier: readonly string[] = []) => [...earlier, name],
 ] as const;
 
 export interface ReinstateFlags {
@@ -30,7 +31,7 @@ export async function confirmReinstatements(
     for (const each of unconfirmed) note(shell, `This would ${reinstatementText(each)}.`);
     throw usageError(
       'what was removed returns only if you name it; nothing was changed',
-      `to confirm, add --reinstate ${names.map(quoted).join(' ')}`,
+      `to confirm, add ${names.map(name => `--reinstate ${quoted(name)}`).join(' ')}`,
     );
   }
   for (const each of unconfirmed)

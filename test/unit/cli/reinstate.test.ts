@@ -48,3 +48,9 @@ for (const command of [
     assert.partialDeepStrictEqual(requests[0]?.[1], { reinstate: ['bob'] });
   });
 }
+
+test('--reinstate can be repeated', async () => {
+  const line = 'config apply -f /dev/null --reinstate bob --reinstate *@example.com';
+  const { requests } = await clusterctlWith({ applyConfig: { changes: reply.changes } }, line);
+  assert.partialDeepStrictEqual(requests[0]?.[1], { reinstate: ['bob', '*@example.com'] });
+});
