@@ -10,7 +10,7 @@ import { nodePorts } from '../../integrations/nftables/ruleset.ts';
 import { controllerNode, ownNode, slurmUidOf } from '../../integrations/slurm/plan/candidates.ts';
 import { releaseOf, versionOf } from '../../integrations/slurm/plan/versions.ts';
 import { grantsFor, grantsForJobs } from '../../integrations/tailscale/grants.ts';
-import { accessIn, isPersonal } from '../../model/access.ts';
+import { currentAccessIn, isPersonal } from '../../model/access.ts';
 import { isHere } from '../../model/drains.ts';
 import { sharedPorts } from '../../model/firewall.ts';
 import { settingsIn as homeSettingsIn } from '../../model/home.ts';
@@ -96,7 +96,7 @@ export const tailnetGrants: Handler<'GetTailnetGrants'> = async ({ agent, tailne
   const ips = agent.view().nodes.flatMap(({ ip }) => ip || []);
   const ports = [22, remotePort, apiPort, `${sharedPorts.first}-${sharedPorts.last}`, nodePorts];
   const machines = [tailnetTag, ...ips.toSorted()];
-  const linked = accessIn(agent.view()).entries.filter(each => each.account && isPersonal(each));
+  const linked = currentAccessIn(agent.view()).entries.filter(each => each.account && isPersonal(each));
   const logins = linked.map(({ who }) => who);
   return { grants: [...grantsFor(machines, ports), ...grantsForJobs(machines, logins)] };
 };

@@ -6,7 +6,7 @@ import { keepUnits } from '../../host/systemd.ts';
 import { distrustChain } from '../../integrations/nftables/private-ports.ts';
 import { deleteTable, Table } from '../../integrations/nftables/table.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
-import { accessIn } from '../../model/access.ts';
+import { currentAccessIn } from '../../model/access.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { type LinkedDevice, linkedDevices } from './owners.ts';
 
@@ -49,7 +49,7 @@ export class Tailscaled {
   }
 
   async linkedDevices(view: ClusterView): Promise<readonly LinkedDevice[]> {
-    const access = accessIn(view);
+    const access = currentAccessIn(view);
     const isOnTailnet = view.nodes.some(({ id, facts }) => id === view.self.id && facts.tailnetDevice);
     if (!isOnTailnet || !access.entries.some(({ account }) => account)) return [];
     try {
