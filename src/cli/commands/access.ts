@@ -98,7 +98,7 @@ function addNetworks(access: Verb): void {
       .option('--dry-run', 'show what would change, without changing anything', false);
   changing(
     'allow',
-    'Let users open the web page from a network, with a link from "clusterctl user sign-in". Without Tailscale, the connection is not encrypted.',
+    'Let users open the web page, notebooks and shared ports from a network. They sign in with "clusterctl user sign-in". Without Tailscale, the connection is not encrypted.',
   ).run((session, { dryRun }, network: string) =>
     changeConfig(session, { dryRun, reinstate: [network] }, ({ pageNetworks }) => ({
       pageNetworks: [...new Set([...pageNetworks, network])],
