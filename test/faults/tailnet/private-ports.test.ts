@@ -100,9 +100,8 @@ step('her laptop gets in while the access list links her login to her account', 
 });
 
 step("tailscaled does not lend bob root's rights, not even after a restart without an agent", async () => {
-  const through = async (port: number) =>
-    (await b.run(['runuser', '-u', 'bob', '--', 'sh', '-c', `tailscale nc ${ipv4} ${port} </dev/null`]))
-      .stderr;
+  const through = (port: number) =>
+    asRoot(b, `runuser -u bob -- tailscale nc ${ipv4} ${port} </dev/null 2>&1 || true`);
   const assertRefused = async () => {
     await waitFor(async () => (await through(24_000)) === '', {
       what: 'tailscaled to connect',
