@@ -251,4 +251,6 @@ StorageUser=slurm
 StorageLoc=${schema}
 # Otherwise, a user with a capital letter in her name would have no association, and could not submit.
 Parameters=PreserveCaseUser
+# A job's record has its command line, which can contain a token. In slurm.conf, this line would empty squeue too.
+PrivateData=jobs
 `;
