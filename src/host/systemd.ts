@@ -52,6 +52,8 @@ export interface TransientUnit {
   readonly unit?: string;
   /** systemd-run waits for a `oneshot` service to end, for an `exec` service to start, and runs a `scope` itself. */
   readonly type?: 'oneshot' | 'exec' | 'scope';
+  /** Every user can read it. By default, it is the whole command. */
+  readonly description?: string;
   /** As in a unit file, such as `Nice=10`. */
   readonly properties?: readonly string[];
   /** Starts the command only after this many seconds. */
@@ -64,13 +66,14 @@ export interface TransientUnit {
  */
 export function inUnit(
   command: readonly string[],
-  { unit, type, properties = [], delayS }: TransientUnit,
+  { unit, type, description, properties = [], delayS }: TransientUnit,
 ): Command {
+  // systemd 252 would write the command into the unit's file as its description, and could not read that file again at a reload.
+  const hasLines = command.some(each => each.includes('\n'));
   const options = [
     ...(type ? [type === 'scope' ? '--scope' : `--service-type=${type}`] : []),
     ...(unit ? [`--unit=${unit}`] : []),
-    // systemd 252 would write the command into the unit's file as its description, and could not read that file again at a reload.
-    ...(command.some(each => each.includes('\n')) ? [`--description=${unit ?? command[0]}`] : []),
+    ...(description || hasLines ? [`--description=${description ?? unit ?? command[0]}`] : []),
     ...(delayS === undefined ? [] : [`--on-active=${delayS}s`, '--timer-property=AccuracySec=1s']),
     ...properties.map(each => `--property=${each}`),
   ];
@@ -109,7 +112,11 @@ export async function runAsUser(
   command: readonly string[],
   options: RunOptions,
 ): Promise<Outcome> {
-  const scope = { type: 'scope', properties: ['Slice=user.slice'] } as const;
+  const scope = {
+    type: 'scope',
+    description: 'ClusterOS works for a user',
+    properties: ['Slice=user.slice'],
+  } as const;
   return runInUnit(
     host,
     ['choom', '--adjust', '0', '--', 'setpriv', ...untraceable, ...command],
