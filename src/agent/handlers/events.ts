@@ -2,7 +2,9 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { Event } from '../../api/gen/clusteros/v1/Event.ts';
 import type { HistoryEntry } from '../../model/state/cluster-state.ts';
+import { withoutCommand } from '../../model/state/history.ts';
 import type { Agent } from '../agent.ts';
+import type { Caller } from '../request/caller.ts';
 import type { Handler } from '../request/handler.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
 
@@ -37,7 +39,7 @@ export function watch<Request, Reply>(
 }
 
 /** Sends the cluster history or, with `local`, this agent's recent events. */
-export const sendEvents: Handler<'StreamEvents'> = ({ agent }, call) => {
+export const sendEvents: Handler<'StreamEvents'> = ({ agent, caller }, call) => {
   const { request } = call;
   let last: ClusterEvent | HistoryEntry | undefined;
   let fromMs = request.sinceMs > 0 ? agent.wallMs - request.sinceMs : 0;
@@ -49,7 +51,7 @@ export const sendEvents: Handler<'StreamEvents'> = ({ agent }, call) => {
     // If a snapshot from another node has replaced the state, `last` is no longer in the list. In that case, compare timestamps.
     const at = last ? stored.lastIndexOf(last) : -1;
     for (const event of stored.slice(at + 1))
-      if (at >= 0 || event.atMs >= fromMs) call.write(wireEvent(event));
+      if (at >= 0 || event.atMs >= fromMs) call.write(wireEvent(event, caller));
     last = stored.at(-1);
     fromMs = (last?.atMs ?? 0) + 1;
   };
@@ -60,9 +62,10 @@ export const sendEvents: Handler<'StreamEvents'> = ({ agent }, call) => {
   }
 };
 
-/** Converts an event to its admin API representation. */
-export function wireEvent(entry: ClusterEvent | HistoryEntry): Event {
-  const { atMs, event, level, member, message } = entry;
+/** Converts an event to its admin API representation, with only what the caller may read. */
+export function wireEvent(entry: ClusterEvent | HistoryEntry, { role }: Pick<Caller, 'role'>): Event {
+  const { atMs, event, level, member } = entry;
+  const message = 'by' in entry && role !== 'administrator' ? withoutCommand(entry) : entry.message;
   const fields = 'fields' in entry ? entry.fields : { ...(entry.service && { service: entry.service }) };
   return {
     atMs,

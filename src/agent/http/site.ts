@@ -113,7 +113,8 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     'POST /api/notebooks': api('ListNotebooks'),
     'POST /api/start-notebook': api('StartNotebook'),
     'POST /api/load': api('GetLoad'),
-    'POST /api/history': async () => jsonPage(admin.agent.state.history.map(wireEvent)),
+    'POST /api/history': async caller =>
+      jsonPage(admin.agent.state.history.map(entry => wireEvent(entry, caller))),
     'POST /api/drain': api('DrainMember'),
     'POST /api/resume': api('ResumeMember'),
     'POST /api/cancel': api('CancelJob'),

@@ -15,7 +15,7 @@ const examples = `Examples:
   clusterctl run --tag gpu=yes --timeout 5m -- 'nvidia-smi -L | wc -l'   # one word is a shell script
 
 The exit code is 0 only if the command succeeded on every chosen machine.
-Everyone who can see the cluster's history can read the command.
+The cluster's history keeps the command. Only administrators can read it there.
 `;
 const limitMsDefault = 60_000;
 /** How long after the time limit a silent member is given up. */

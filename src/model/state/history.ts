@@ -47,6 +47,13 @@ export function withEvents(
   );
 }
 
+/** The entry's message without the command of `clusterctl run`, which can contain a password. Also fits the entries of earlier releases. */
+export function withoutCommand({ event, message, by }: HistoryEntry): string {
+  if (event !== 'operator.run') return message;
+  const [machines = ''] = /(?<=^ ran as root) on [^:]*/.exec(message.slice(by.length)) ?? [];
+  return `${by} ran a command as root${machines}`;
+}
+
 function withEntries({ history }: ClusterState, entries: readonly HistoryEntry[]): Partial<ClusterState> {
   return { history: [...history, ...entries].slice(-historyMax) };
 }

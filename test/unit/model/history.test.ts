@@ -5,6 +5,7 @@ import { historyMax } from '../../../src/model/limits.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
 import type { Command, RecordedEvent } from '../../../src/model/state/command.ts';
+import { withoutCommand } from '../../../src/model/state/history.ts';
 
 const nodes = { a: { id: 'a', name: 'atlas', admittedAt: 1 }, b: { id: 'b', name: 'borea', admittedAt: 2 } };
 const start: ClusterState = { ...emptyState, nodes };
@@ -30,6 +31,21 @@ test('the history names the operator, and keeps the name of a removed member', (
       'ada@example.com changed the configuration: partition gpu is new',
     ],
   );
+});
+
+test('an entry of "clusterctl run" can be shown without its command, whatever the names contain', () => {
+  const run = { id: '1', script: 'echo a: secret', nodes: ['a', 'b'], timeoutS: 1, atMs: 1 };
+  for (const by of ['root on atlas', 'tag:admin', 'odd: name']) {
+    const { history } = applyCommand(start, { kind: 'run', run }, 3, {
+      client: 'x',
+      seq: 1,
+      by,
+      atMs: 1,
+    }).state;
+    assert.deepEqual(history.map(withoutCommand), [`${by} ran a command as root on atlas, borea`]);
+    const unknownForm = history.map(entry => ({ ...entry, message: 'ran secret' }));
+    assert.deepEqual(unknownForm.map(withoutCommand), [`${by} ran a command as root`]);
+  }
 });
 
 test('a refused or repeated command, and the commands of programs, are not in the history', () => {
