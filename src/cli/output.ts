@@ -1,6 +1,7 @@
 // Prints replies in the format selected by --output. Scripts rely on the JSON and YAML output, so new fields can be added, but existing
 // fields must never change meaning. Table layouts may change at any time.
-import { plain, type Shell } from './shell.ts';
+import { escapeBidiControls } from '../model/text.ts';
+import { plain, plainLines, type Shell } from './shell.ts';
 import { wrapped } from './wrap.ts';
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
@@ -49,9 +50,9 @@ export async function printList<Row>(
 
 /** Prints `value` if the output format is JSON or YAML. Otherwise, prints `text`. */
 export async function print({ shell, format }: Output, value: unknown, text: string): Promise<void> {
-  if (format === 'json') shell.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
+  if (format === 'json') shell.stdout.write(`${escapeBidiControls(JSON.stringify(value, null, 2))}\n`);
   else if (format === 'yaml') shell.stdout.write((await import('./yaml-text.ts')).stringify(value));
-  else shell.stdout.write(text);
+  else shell.stdout.write(plainLines(text));
 }
 
 /**
@@ -86,8 +87,8 @@ export async function watchPrinter<Row>(
   }
   const { stringify } = format === 'yaml' ? await import('./yaml-text.ts') : JSON;
   const line = {
-    name,
-    json: (row: Row) => stringify(json(row)),
+    name: (row: Row) => plainLines(name(row)),
+    json: (row: Row) => escapeBidiControls(stringify(json(row))),
     yaml: (row: Row) => `---\n${stringify(json(row)).trimEnd()}`,
   }[format];
   return rows => {

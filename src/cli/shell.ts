@@ -1,4 +1,5 @@
 // A command's environment: output streams, clock and terminal. Tests replace it with a fake.
+import { withoutBidiControls } from '../model/text.ts';
 import { CliError, exitCode, usageError } from './exit.ts';
 
 export interface Shell {
@@ -31,12 +32,16 @@ export function hint(shell: Shell, text: string): void {
 
 /** Collapses `text` to one line and replaces control characters, so that text from another machine cannot control the terminal. */
 export function plain(text: string): string {
-  return text.replace(/\s+/g, ' ').replace(/\p{Cc}/gu, '?');
+  return withoutBidiControls(text)
+    .replace(/\s+/g, ' ')
+    .replace(/\p{Cc}/gu, '?');
 }
 
 /** Like {@link plain}, but keeps lines, spaces and tabs. */
 export const plainLines = (text: string): string =>
-  text.replace(/\r\n?/g, '\n').replace(/[^\P{Cc}\n\t]/gu, '?');
+  withoutBidiControls(text)
+    .replace(/\r\n?/g, '\n')
+    .replace(/[^\P{Cc}\n\t]/gu, '?');
 
 /**
  * Asks the user to confirm a change by typing `expected`, unless `yes` is set.
@@ -49,7 +54,7 @@ export async function confirm(shell: Shell, what: string, expected: string, yes:
     note(shell, what);
     throw usageError('confirmation required', 'add --yes to confirm');
   }
-  const answer = await shell.ask(`${what}\nType "${expected}" to continue: `);
+  const answer = await shell.ask(`${plainLines(what)}\nType "${expected}" to continue: `);
   if (answer.trim() !== expected) throw new CliError(exitCode.failed, 'not confirmed; nothing was changed');
 }
 
@@ -68,7 +73,7 @@ export async function confirmEffects(
   { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
 ): Promise<boolean> {
   if (dryRun) {
-    shell.stdout.write(`${willText(effects)}\n`);
+    shell.stdout.write(`${plainLines(willText(effects))}\n`);
     note(shell, 'Nothing was changed.');
   } else await confirm(shell, willText(effects), expected, yes);
   return !dryRun;

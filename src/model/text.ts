@@ -1,9 +1,23 @@
-// Parses durations such as `10s`, and formats durations, counts, sizes and lists. It imports nothing, so the web page can use it too.
+// Parses durations such as `10s`, and formats durations, counts, sizes and lists, and keeps users' text from reordering a line.
+// It imports nothing, so the web page can use it too.
 
 /** How many names fit on one line of a terminal. */
 export const namesShownMax = 3;
 
 const unitMs = { ms: 1, s: 1000, m: 60_000, h: 3600_000, d: 24 * 3600_000 } as const;
+
+/**
+ * The embeddings, overrides and isolates of Unicode's bidirectional algorithm (UAX #9), which reorder the rest of a line. Arabic and Hebrew
+ * need none of them. Their marks stay, and so do the joiners of emoji.
+ */
+const bidiControls = /[\u202a-\u202e\u2066-\u2069]/g;
+
+/** All text passes here on its way to a terminal, the page or a webhook. */
+export const withoutBidiControls = (text: string): string => text.replace(bidiControls, '');
+
+/** For JSON, and for YAML in double quotes. A program still reads the same value. */
+export const escapeBidiControls = (text: string): string =>
+  text.replace(bidiControls, each => `\\u${each.charCodeAt(0).toString(16)}`);
 
 /** Parses `500ms`, `10s`, `1.5m`, `1h` or `2d` into milliseconds. Returns undefined if `text` is invalid or zero. */
 export function durationMsFrom(text: string): number | undefined {

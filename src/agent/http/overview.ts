@@ -3,6 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
 import { type Overview, overviewOf } from '../../api/overview.ts';
+import { withoutBidiControls } from '../../model/text.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import { reused } from '../handlers/workload.ts';
 import { overviewIntervalMs } from '../limits.ts';
@@ -18,7 +19,7 @@ export class OverviewFeed {
     this.#admin = admin;
     this.#message = reused(overviewIntervalMs, () =>
       this.#collect().then(
-        overview => `data: ${JSON.stringify(overview)}\n\n`,
+        overview => `data: ${withoutBidiControls(JSON.stringify(overview))}\n\n`,
         // Send an event stream comment, which the browser ignores. The page then reports that its data is out of date.
         () => ': the agent could not collect the data\n\n',
       ),

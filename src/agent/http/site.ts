@@ -6,6 +6,7 @@ import { json } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
 import { apiMethods } from '../../api/proto.ts';
+import { withoutBidiControls } from '../../model/text.ts';
 import { addressOf, portOf } from '../address.ts';
 import { personOf } from '../admin/concurrency-limit.ts';
 import { answerTo } from '../admin/requests.ts';
@@ -44,7 +45,7 @@ const securityHeaders = {
 
 const page = (type: string, body: string): Page => ({ status: 200, type, body, headers: securityHeaders });
 
-const jsonPage = (value: unknown) => page('application/json', JSON.stringify(value));
+const jsonPage = (value: unknown) => page('application/json', withoutBidiControls(JSON.stringify(value)));
 
 const file = (name: PageFile, type: string) => async () =>
   page(`${type}; charset=utf-8`, await pageFile(name));

@@ -4,6 +4,7 @@ import type { Host } from '../../host/host.ts';
 import { fetchOutside } from '../../host/proxy.ts';
 import type { Format } from '../../model/notify.ts';
 import { formats } from '../../model/notify.ts';
+import { withoutBidiControls } from '../../model/text.ts';
 
 export interface Message {
   readonly event: 'attention' | 'resolved' | 'healthy' | 'job' | 'test';
@@ -19,13 +20,38 @@ export function formatOf({ hostname }: URL): Format {
   return formats.find(each => hostname.includes(each)) ?? 'json';
 }
 
-/** A user chooses the name of a job, so the text must not be able to mention everybody. Pure. */
+/** The places inside a Markdown link, a tag, a mention and the fence of a code block. A mail address is no mention. */
+const inMarkup = /(?<=\])(?=[(:])|(?<=<)(?=\S)|(?<=(?<![a-z\d])@)(?=\w)|(?<=`)(?=`)/gi;
+/** The places inside an address, which most programs turn into a link. */
+const inAddress = /(?<=:)(?=\/\/)|(?<=www)(?=\.)/gi;
+const zeroWidthSpace = '\u200b';
+
+/**
+ * Users choose the names of jobs and files. Any chat may be behind a webhook, so an invisible space breaks all markup, in every format.
+ * Addresses stay only in our own messages, whose fix may be a link.
+ */
+function inertText({ event, text }: Message): string {
+  const inert = withoutBidiControls(text).replace(inMarkup, zeroWidthSpace);
+  return event === 'job' ? inert.replace(inAddress, zeroWidthSpace) : inert;
+}
+
+/** Pure. */
 export function bodyOf(format: Format, message: Message): string {
-  const text = `[${message.cluster}] ${message.text}`.slice(0, lengthMax);
-  if (format === 'ntfy') return text;
-  if (format === 'discord') return JSON.stringify({ content: text, allowed_mentions: { parse: [] } });
-  const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-  return JSON.stringify(format === 'slack' ? { text: escaped } : message);
+  const inert = inertText(message);
+  const text = `[${message.cluster}] ${inert}`.slice(0, lengthMax).toWellFormed();
+  switch (format) {
+    case 'ntfy':
+      return text;
+    case 'discord':
+      // Discord has no switch for Markdown, but formats nothing in a code block.
+      return JSON.stringify({ content: `\`\`\`\n${text}\n\`\`\``, allowed_mentions: { parse: [] } });
+    case 'slack': {
+      const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+      return JSON.stringify({ text: escaped, mrkdwn: false });
+    }
+    case 'json':
+      return JSON.stringify({ ...message, text: inert });
+  }
 }
 
 /** @throws Error that never contains the address, which is a secret */

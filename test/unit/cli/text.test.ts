@@ -1,11 +1,12 @@
 // Tests the functions that parse and format texts for clusterctl and the web page.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { parse } from 'yaml';
 import type { LinkState } from '../../../src/api/gen/clusteros/v1/LinkState.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { expandNodes } from '../../../src/api/overview.ts';
 import { conclusionOf } from '../../../src/cli/commands/member-show.ts';
-import { tableText } from '../../../src/cli/output.ts';
+import { type Format, formats, print, printList, tableText, watchPrinter } from '../../../src/cli/output.ts';
 import { ageText, durationMsFrom, spanText } from '../../../src/model/text.ts';
 
 test('a duration is a number and a unit', () => {
@@ -21,6 +22,35 @@ test('an age has one unit, and a time span up to two units', () => {
   assert.deepEqual(ages, ['0s', '0s', '0s', '1s', '1m', '2h', '1d']);
   const spans = [-5000, 0, 850, 9000, 61_000, 120_000, 3_605_000, 273_600_000, 86_400_000].map(spanText);
   assert.deepEqual(spans, ['0s', '0s', '850ms', '9s', '1m 1s', '2m', '1h', '3d 4h', '1d']);
+});
+
+test('no format lets a name reorder the terminal, and programs still get the name as it is', async () => {
+  const harmless = 'ניסוי\u200f 👩\u200d🔬';
+  const row = { name: `a\u202e\u2067${harmless}` };
+  const noun = { columns: [{ title: 'NAME', cell: ({ name }: typeof row) => name }] };
+  const printed = async (format: Format) => {
+    const texts: string[] = [];
+    const stream = { write: (text: unknown) => texts.push(String(text)) };
+    const output = {
+      format,
+      header: false,
+      shell: { env: {}, stdout: stream, stderr: stream, nowMs: () => 0 },
+    };
+    await print(output, row, `${row.name}\n`);
+    await printList(output, noun, [row], row);
+    (await watchPrinter(output, noun))([row]);
+    return texts;
+  };
+  for (const format of formats) {
+    const texts = await printed(format);
+    assert.doesNotMatch(texts.join(), /[\u202e\u2067]/, format);
+    if (format === 'json' || format === 'yaml')
+      assert.deepEqual(
+        texts.map(each => parse(each)),
+        [row, row, row],
+      );
+    else assert.deepEqual(texts, Array(3).fill(`a${harmless}\n`));
+  }
 });
 
 test('a SLURM host list is expanded', () => {

@@ -1,4 +1,4 @@
-// The rules behind notifications, backups, scratch space and key files.
+// The rules behind backups, scratch space and key files.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 
 import { limitFor } from '../../../src/controllers/logins/scratch-limits.ts';
-import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
 import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { realHost } from '../../../src/host/host.ts';
 import { entriesAt } from '../../../src/host/owners.ts';
@@ -15,14 +14,6 @@ import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/reports/work
 import { backupSettingsShape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
-
-test("each service gets its own format, in which a job's name cannot mention everybody", () => {
-  const sentTo = (host: string) =>
-    bodyOf(formatOf(new URL(`https://${host}/x`)), { event: 'job', cluster: 'lab', text: '<!here>' });
-  assert.equal(sentTo('hooks.slack.com'), '{"text":"[lab] &lt;!here&gt;"}');
-  assert.equal(sentTo('discord.com'), '{"content":"[lab] <!here>","allowed_mentions":{"parse":[]}}');
-  assert.equal(sentTo('ntfy.sh'), '[lab] <!here>');
-});
 
 test('a repository must not be within the reach of users, or show them a password', () => {
   for (const repository of ['/home/ada/b', '/cluster/b', '/tmp/b', 'b', 'rest:https://lab:secret@nas/'])

@@ -167,6 +167,18 @@ local function newcomer(job)
   return 'the accounting does not know you yet. If this lasts, run "clusterctl status"', config.try_again
 end
 
+-- squeue and sacct print a name as it is, so it could control or reorder everybody's terminal. In UTF-8, these are the characters
+-- that a terminal acts on, except tab and line feed, and the bidirectional controls of src/model/text.ts.
+local controls = { "[\5\7\8\11-\15\27]", "\194[\128-\159]", "\226\128[\170-\174]", "\226\129[\166-\169]" }
+
+local function clean_name(job)
+  local name = job.name
+  if not name then return end
+  -- Without the space, the bytes around a control could form a new one.
+  for _, control in ipairs(controls) do name = name:gsub(control, " ") end
+  if name ~= job.name then job.name = name end
+end
+
 -- Each check returns nothing, or a message and perhaps an error number. Returns the answer for slurmctld if one of them refuses the job.
 local function refusal_by(checks, job, partitions)
   for _, check in ipairs(checks) do
@@ -181,7 +193,7 @@ local function refusal_by(checks, job, partitions)
 end
 
 function slurm_job_submit(job, partitions)
-  local refusal = refusal_by({ oversized, barred, newcomer }, job) or refusal_by(files, job, partitions) or refusal_by({ beyond_share }, job)
+  local refusal = refusal_by({ oversized, barred, newcomer, clean_name }, job) or refusal_by(files, job, partitions) or refusal_by({ beyond_share }, job)
   if refusal then return refusal end
   for _, steps in ipairs({ advice, defaults, one_site }) do
     for _, step in ipairs(steps) do
@@ -201,5 +213,5 @@ local function changes_cards(change)
 end
 
 function slurm_job_modify(change, _, _, uid)
-  return refusal_by(uid == 0 and { oversized } or { oversized, changes_cards }, change) or slurm.SUCCESS
+  return refusal_by(uid == 0 and { oversized, clean_name } or { oversized, changes_cards, clean_name }, change) or slurm.SUCCESS
 end
