@@ -92,7 +92,8 @@ step('root in a pod is nobody on the machine, and no login can reach it or its l
       ' ',
     );
     assert.ok(covers(podIds, Number(uid)), `the pod has the UID ${uid}`);
-    await her.refused(`ls /proc/${pid}/root/`, /Permission denied/);
+    // /proc hides exactly the processes that she may not enter.
+    await her.refused(`ls /proc/${pid}/root/`, /No such file/);
   }
   for (const script of ['mknod /disk b 98 0', 'arping -c 1 10.42.0.1'])
     await ada.refused(inPod(script), /not permitted/);

@@ -166,8 +166,9 @@ step('a user cannot attach to the programs that run with her UID outside her lim
   const attack = (
     program: string,
   ) => `until [ -s /tmp/${program}.pid ]; do sleep 0.2; done; pid=$(</tmp/${program}.pid)
-ps -o user= $pid; timeout 3 strace -o /dev/null -p $pid; (: <>/proc/$pid/mem); : >/tmp/${program}.pid; wait`;
-  const refused = /^eve\n.*attach: .*Operation not permitted\n.*mem: Permission denied\n/;
+kill -0 $pid && echo hers; timeout 3 strace -o /dev/null -p $pid; (: <>/proc/$pid/mem); : >/tmp/${program}.pid; wait`;
+  // /proc hides exactly the processes that she may not attach to.
+  const refused = /^hers\n.*attach: .*Operation not permitted\n.*mem: No such file or directory\n/;
   // The kernel itself lets her attach, as Debian's does.
   assert.match(await login('eve', 'sleep 100 & timeout 3 strace -o /dev/null -p $!; kill $!'), /attached/);
   const job = await submit('eve', '', 'touch $TMPDIR/file; ls /scratch/eve/.tmpdirs/*/file');

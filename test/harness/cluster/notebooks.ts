@@ -144,7 +144,10 @@ ps axeww; cat /proc/*/cmdline; clusterctl job show ${job} -o json; clusterctl to
 for path in / /lab /login /api /static/favicon.ico //x /..; do python3 -c '${get}' ${origin}$path; done
 grep -rIsh 'token\\|secret_path' /tmp /var/spool /scratch /run/clusteros ~ada; true`,
   );
-  assert.match(seen, /launcher\.py/);
+  // On a machine with a desktop, he would also see her processes.
+  const processes = await asRoot(member, 'ps axww');
+  assert.match(processes, /launcher\.py/);
+  await assertNoSecretIn(scene, processes);
   assert.match(seen, /^404 /m);
   await assertNoSecretIn(scene, seen);
   // Not even root's logs have them.
