@@ -60,6 +60,11 @@ export async function deviceNumberAt(host: Host, folder: string): Promise<string
   return trees.find(each => each.type !== 'autofs' && userOf(each) === undefined)?.device;
 }
 
+export async function fstabEntries(host: Host): Promise<readonly Mount[]> {
+  const lines = (await textOrEmpty(host, '/etc/fstab')).split('\n').map(line => line.trim());
+  return mountsFrom(lines.filter(line => !line.startsWith('#')).join('\n'));
+}
+
 /** The folders at which this machine is meant to have a file system, by fstab(5) or by a unit. */
 export async function plannedMountPoints(host: Host): Promise<readonly string[]> {
   const unitFolder = '/etc/systemd/system';
@@ -68,10 +73,8 @@ export async function plannedMountPoints(host: Host): Promise<readonly string[]>
   const texts = await Promise.all(
     units.map(name => textOrEmpty(host, `${unitFolder}/${name}`).catch(() => '')),
   );
-  const lines = (await textOrEmpty(host, '/etc/fstab')).split('\n').map(line => line.trim());
-  const entries = mountsFrom(lines.filter(line => !line.startsWith('#')).join('\n'));
   return [
-    ...entries.map(({ folder }) => folder.replace(/(?<=.)\/+$/, '')),
+    ...(await fstabEntries(host)).map(({ folder }) => folder.replace(/(?<=.)\/+$/, '')),
     ...texts.flatMap(text => /^Where=(.*)$/m.exec(text)?.[1] ?? []),
   ];
 }

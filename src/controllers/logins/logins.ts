@@ -1,4 +1,4 @@
-// The logins controller: limits for logins, scratch space, and machines that somebody sits at.
+// The logins controller: limits for logins, private processes, scratch space, and machines that somebody sits at.
 
 import { readRecord, recordFileIn } from '../../host/account-record.ts';
 import { textOf } from '../../host/file-text.ts';
@@ -15,6 +15,7 @@ import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
 import { seatedUids, seatFile, whyFull, whyOccupied } from './owner.ts';
+import { hidingInputs, keepProcessesHidden, showProcesses } from './processes.ts';
 import { keepProfile, neededBytesOn, ScratchFolders } from './scratch.ts';
 import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
@@ -63,6 +64,7 @@ export function loginsController({
   const cleanUp = async (host: Host) => {
     await keepProfile(host, false);
     await removeLimits(host);
+    await showProcesses(host);
     return await releaseScratch(host);
   };
   return {
@@ -91,7 +93,12 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders, con
     async watch(host) {
       const own = managedNode(await currentView());
       const inUse = own && hasOwner(own) && [await hasConfinedJobs(host), await textOf(host, seatFile)];
-      return `${JSON.stringify(own?.tags)}${inUse}${await textOf(host, '/etc/passwd')}${await scratch.watch(host)}`;
+      const machine = [
+        await textOf(host, '/etc/passwd'),
+        await scratch.watch(host),
+        await hidingInputs(host),
+      ];
+      return `${JSON.stringify(own?.tags)}${inUse}${machine}`;
     },
     async pass(host, view) {
       const own = managedNode(view);
@@ -102,6 +109,11 @@ function machineGroup(currentView: Context['view'], scratch: ScratchFolders, con
         present.length < users.length &&
         !own.reports.some(each => each.service === 'users' && each.state === 'failing');
       const steps = [
+        {
+          what: "users see each other's processes",
+          warns: 'logins-upkeep',
+          run: () => keepProcessesHidden(host),
+        },
         { what: 'scratch space', warns: 'logins-upkeep', run: () => scratch.keep(host, present, view.nowMs) },
         {
           what: 'logins are not limited',
