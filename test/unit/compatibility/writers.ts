@@ -46,6 +46,7 @@ export const writers: Readonly<Record<string, readonly [number, ...(keyof typeof
   'controllers/homes/mount.ts': [2],
   'controllers/homes/resource.ts': [1, 'devices'],
   'controllers/homes/versions-file.ts': [1, 'versions'],
+  'controllers/logins/processes.ts': [1],
   'controllers/logins/scratch.ts': [2, 'scratch'],
   'controllers/logins/slices.ts': [2],
   'controllers/notifications/notifications.ts': [1],
