@@ -8,6 +8,7 @@ import { inspectionShape } from './data.ts';
 import { shareShape } from './division.ts';
 import { filePlanShape, placeShape } from './file-plan.ts';
 import { homeUsage } from './home.ts';
+import { listenersShape } from './job-ports.ts';
 import {
   gpuUseShape,
   jobFactsShape,
@@ -119,6 +120,8 @@ const slurm = {
   'slurm.gpuUse': request(z.object({ id: text }), gpuUseShape.nullable()),
   /** Oldest first; empty if the member has none of this job. */
   'slurm.jobSamples': request(z.object({ id: text }), list(jobSampleShape)),
+  /** The ports on which this user's programs in the job listen on the member. */
+  'slurm.jobPorts': request(z.object({ id: text.regex(/^\d+$/), uid: count }), listenersShape),
   /** If `account` is not empty, the job must belong to that account. `by` names the person who cancels it. */
   'slurm.cancelJob': request(z.object({ id: text, account: text, by: text.optional() }), none),
 };

@@ -34,7 +34,7 @@ import { getJob, getJobProgress, getLoad, listJobs } from '../handlers/job-repor
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from '../handlers/leader.ts';
 import { acceptGpus, changeApproval, removeMember, showMember, tagMember } from '../handlers/members.ts';
-import { listNotebooks, startNotebook } from '../handlers/notebooks.ts';
+import { getNotebookRoute, listNotebooks, startNotebook } from '../handlers/notebooks.ts';
 import { cancelOperation } from '../handlers/operations.ts';
 import { addPackages, listPackages, removePackages } from '../handlers/packages.ts';
 import { checkReports } from '../handlers/reports.ts';
@@ -96,6 +96,7 @@ export const requests: {
   ListRecoveredJobs: ['viewer', recoveredJobs],
   GetWorkload: ['viewer', ({ workload }) => workload()],
   GetUsage: ['viewer', forwards.calls(pastUse)],
+  GetNotebookRoute: ['viewer', getNotebookRoute],
   ListJobs: ['viewer', jobReports.calls(listJobs)],
   GetLoad: ['viewer', jobReports.calls(getLoad)],
   // These handlers check who is asking.

@@ -1,5 +1,6 @@
 // Handles the requests that list and explain jobs.
 import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
+import type { JobPorts } from '../../api/gen/clusteros/v1/JobPorts.ts';
 import { partitionsOf, timeLimitsOf } from '../../integrations/slurm/config/partitions.ts';
 import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';
 import { service } from '../../integrations/slurm/names.ts';
@@ -19,6 +20,7 @@ import { askFirst, askMember } from '../request/ask.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { invalid, notFound, Refusal, rejected, unavailable } from '../request/refusal.ts';
 import { signerOf } from '../request/signer.ts';
+import { clientOf, portsFrom } from './job-routes.ts';
 import { askHolder } from './workload.ts';
 
 /** The figures of a node that takes longer are left out. */
@@ -102,9 +104,13 @@ async function outputAt(
 }
 
 /** @param signer the UID in the request's credential, if it has one */
+function isOwnerOrAdministrator({ caller }: AdminContext, job: JobFacts, signer?: number): boolean {
+  const { role, account } = caller;
+  return role === 'administrator' || signer === job.uid || (account !== '' && account === job.user);
+}
+
 function outputsOf(admin: AdminContext, job: JobFacts, lines: number, signer?: number): Promise<JobOutput[]> {
-  const { role, account } = admin.caller;
-  const mayRead = role === 'administrator' || signer === job.uid || (account !== '' && account === job.user);
+  const mayRead = isOwnerOrAdministrator(admin, job, signer);
   const problem = `only ${job.user} and administrators may read it`;
   return Promise.all(
     job.outputs.map(path => (mayRead ? outputAt(admin, job, path, lines) : { path, problem })),
@@ -123,6 +129,19 @@ async function gpuUseOf(admin: AdminContext, { gpus, nodes, rawId }: JobFacts) {
     gpuBusyPercent: uses.length === 0 ? -1 : Math.round(sum('busySum') / sum('samples')),
     gpuMemoryMib: Math.max(-1, ...uses.map(({ memoryMib }) => memoryMib)),
   };
+}
+
+async function portsOf(admin: AdminContext, job: JobFacts, clientIp: string): Promise<JobPorts> {
+  const request = { id: job.rawId, uid: job.uid };
+  // An older agent refuses the request. The reply lists its node as unknown, like one that is silent.
+  const asked = onlineNodes(admin, job.nodes).map(async node => ({
+    node,
+    ...(await askMember(admin, node, 'slurm.jobPorts', request, nodeTimeoutMs)),
+  }));
+  const answers = (await Promise.allSettled(asked)).flatMap(each =>
+    each.status === 'fulfilled' ? [each.value] : [],
+  );
+  return portsFrom(job, answers, clientOf(admin, job.user, clientIp));
 }
 
 /** SLURM lists a job as running until its machine has been silent for `keepJobsMinutes`. */
@@ -183,7 +202,7 @@ export const getJobProgress: Handler<'GetJobProgress'> = async (admin, { id }) =
   return { samples, outputs };
 };
 
-export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
+export const getJob: Handler<'GetJob'> = async (admin, { id, credential, clientIp }) => {
   const { host, agent } = admin;
   const uid = credential === '' ? undefined : await signerOf(host, credential, { outputOf: id });
   const job = await factsOf(admin, id);
@@ -195,7 +214,12 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
     isWaiting || job.startedAtMs === 0
       ? 0
       : Math.max(0, Math.round((job.endedAtMs || agent.wallMs) - job.startedAtMs));
-  const [outputs, gpuUse] = await Promise.all([outputsOf(admin, job, usualLines, uid), gpuUseOf(admin, job)]);
+  const showsPorts = job.state === 'RUNNING' && isOwnerOrAdministrator(admin, job, uid);
+  const [outputs, gpuUse, ports] = await Promise.all([
+    outputsOf(admin, job, usualLines, uid),
+    gpuUseOf(admin, job),
+    showsPorts ? portsOf(admin, job, clientIp) : null,
+  ]);
   const { shortage: _shortage, sharedOutputs: _shared, ...facts } = job;
   return {
     ...facts,
@@ -208,5 +232,6 @@ export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
     usedCores: job.usedCpuMs > 0 && elapsedMs > 0 ? job.usedCpuMs / elapsedMs : -1,
     usedMemoryMib: job.usedMemoryMib || -1,
     outputs,
+    ports,
   };
 };

@@ -1,6 +1,7 @@
 // Starts and lists the notebooks of the person who uses the page. Every command runs as her.
 import type { Notebook } from '../../api/gen/clusteros/v1/Notebook.ts';
 import { stateText } from '../../api/job-text.ts';
+import { linkOf } from '../../api/route-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import { runAsUser } from '../../host/systemd.ts';
 import { reasonOf } from '../../integrations/slurm/reports/reasons.ts';
@@ -8,8 +9,8 @@ import {
   failureOf,
   isActive,
   isOpen,
-  linkOf,
   type RunAsOwner,
+  secretPathOf,
   submitWorkspace,
   type Workspace,
   workspacesOf,
@@ -17,7 +18,8 @@ import {
 import { isShared, projectsFolder } from '../../model/folders.ts';
 import { hasExpired, settingsIn, type User } from '../../model/users.ts';
 import type { AdminContext, Handler } from '../request/handler.ts';
-import { denied, invalid, rejected } from '../request/refusal.ts';
+import { denied, invalid, rejected, unavailable } from '../request/refusal.ts';
+import { type Client, clientOf, routeTo } from './job-routes.ts';
 
 /** Each costs a command whenever her page asks. */
 const notebooksMax = 8;
@@ -57,29 +59,51 @@ function runnerFor({ host }: AdminContext, { uid }: User): RunAsOwner {
   };
 }
 
-async function describe(admin: AdminContext, run: RunAsOwner, workspace: Workspace): Promise<Notebook> {
+/** Undefined if the node is no member, or has no address yet. */
+function notebookRoute(
+  { agent }: AdminContext,
+  { job, node, port }: { readonly job: string; readonly node: string; readonly port: number },
+  client: Client,
+) {
+  const ip = agent.view().nodes.find(({ name }) => name === node)?.ip;
+  return ip ? routeTo({ job, nodeIp: ip, address: ip, port }, client) : undefined;
+}
+
+export const getNotebookRoute: Handler<'GetNotebookRoute'> = async (admin, request) => {
+  const route = notebookRoute(admin, request, clientOf(admin, request.user, request.clientIp));
+  if (route) return route;
+  throw unavailable('nobody-answers', `the address of ${request.node} is unknown: run "clusterctl status"`);
+};
+
+async function describe(
+  admin: AdminContext,
+  run: RunAsOwner,
+  workspace: Workspace,
+  client: Client,
+): Promise<Notebook> {
   const { job, name, node, folder, limitAtMs, state, reason, comment } = workspace;
   const facts = { job, name, node, folder, limitAtMs };
   if (!isActive(workspace))
     return { ...facts, state: 'failed', note: failureOf(workspace) ?? stateText(state.toUpperCase()) };
   if (state === 'pending') return { ...facts, state: 'waiting', note: reasonOf(reason).why };
-  const ip = admin.agent.view().nodes.find(each => each.name === node)?.ip;
-  const link = ip && isOpen(workspace) ? await linkOf(run, workspace, ip) : undefined;
-  if (link) return { ...facts, state: 'ready', link };
+  const route = isOpen(workspace) && notebookRoute(admin, { job, node, port: Number(comment) }, client);
+  const path = route && (await secretPathOf(run, workspace));
+  if (path) return { ...facts, state: 'ready', link: linkOf(route) + path, tunnel: route.tunnel };
   return { ...facts, state: 'starting', note: state === 'running' ? comment : state };
 }
 
 const notebooksOf = async (run: RunAsOwner) =>
   (await workspacesOf(run)).filter(({ kind }) => kind === 'notebook');
 
-export const listNotebooks: Handler<'ListNotebooks'> = async admin => {
+export const listNotebooks: Handler<'ListNotebooks'> = async (admin, { clientIp }) => {
   const user = ownerOf(admin);
   const run = runnerFor(admin, user);
   const all = await notebooksOf(run);
   const hasFailed = ({ state }: Workspace) => !['completed', 'completing', 'cancelled'].includes(state);
   const shown = all.filter(each => isActive(each) || (each === all.at(-1) && hasFailed(each)));
+  const client = clientOf(admin, user.name, clientIp);
   const notebooks: Notebook[] = [];
-  for (const each of shown.slice(-notebooksMax)) notebooks.push(await describe(admin, run, each));
+  for (const each of shown.slice(-notebooksMax)) notebooks.push(await describe(admin, run, each, client));
   const projects = settingsIn(admin.agent.state).projects.filter(({ members }) =>
     members.includes(user.name),
   );

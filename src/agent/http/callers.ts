@@ -1,26 +1,15 @@
 // Says who has sent a request to the page, or to the API over the tailnet.
 import type { IncomingMessage } from 'node:http';
-import { BlockList, isIPv6 } from 'node:net';
-import { isWithin } from '../../api/tailnet-range.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { accessIn, currentAccessIn, grantFor } from '../../model/access.ts';
 import { hostOf } from '../address.ts';
 import { anonymousUserOn, type Caller } from '../request/caller.ts';
 import type { AdminContext } from '../request/handler.ts';
+import { isOnPageNetwork } from '../request/page-networks.ts';
 import { denied, Refusal, unauthenticated } from '../request/refusal.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 
 export type Tailnet = Pick<TailnetWatcher, 'ownerOf'> | undefined;
-
-/** Whether an administrator has allowed people to sign in from this address. */
-export function isOnPageNetwork({ agent }: Pick<AdminContext, 'agent'>, ip: string): boolean {
-  const allowed = new BlockList();
-  for (const network of accessIn(agent.state).networks) {
-    const [start = '', bits] = network.split('/');
-    allowed.addSubnet(start, Number(bits), isIPv6(start) ? 'ipv6' : 'ipv4');
-  }
-  return isWithin(allowed, ip);
-}
 
 /** Asks tailscaled who has the device at an address. @throws Refusal if the caller has no access */
 export async function tailnetCallerAt(

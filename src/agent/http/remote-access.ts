@@ -21,8 +21,9 @@ import {
 import { Pace } from '../pacing.ts';
 import { authorise, type Caller } from '../request/caller.ts';
 import type { AdminContext, AdminMethod } from '../request/handler.ts';
+import { isOnPageNetwork } from '../request/page-networks.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
-import { isOnPageNetwork, tailnetCallerAt } from './callers.ts';
+import { tailnetCallerAt } from './callers.ts';
 import { httpHandler, type Routes } from './listener.ts';
 
 export interface RemoteAccessOptions {

@@ -14,9 +14,10 @@ import { wireEvent } from '../handlers/events.ts';
 import { httpBodyBytesMax, overviewPagesMax, overviewPagesOfPersonMax, streamTimeoutMs } from '../limits.ts';
 import type { Caller } from '../request/caller.ts';
 import type { AdminContext, AdminMethod } from '../request/handler.ts';
+import { isOnPageNetwork } from '../request/page-networks.ts';
 import { denied, invalid, Refusal } from '../request/refusal.ts';
 import { complete } from '../request/replies.ts';
-import { isOnPageNetwork, sessionIn } from './callers.ts';
+import { sessionIn } from './callers.ts';
 import { linePage, type Page, type Answer as Route, type Routes } from './listener.ts';
 import { type Metric, metricsText } from './metrics.ts';
 import type { OverviewFeed } from './overview.ts';
@@ -78,7 +79,8 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
   const api =
     (method: AdminMethod): Answer =>
     async (caller, request) => {
-      const reply = await answerTo({ ...admin, caller }, method, await fieldsOf(request));
+      const fields = { ...(await fieldsOf(request)), clientIp: request.socket.remoteAddress ?? '' };
+      const reply = await answerTo({ ...admin, caller }, method, fields);
       return jsonPage(complete(apiMethods[method], reply));
     };
   const answers: Readonly<Record<string, Answer>> = {

@@ -9,6 +9,7 @@ import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Ou
 import type { GetJobProgressRequest as _clusteros_v1_GetJobProgressRequest, GetJobProgressRequest__Output as _clusteros_v1_GetJobProgressRequest__Output } from './clusteros/v1/GetJobProgressRequest.ts';
 import type { GetJobRequest as _clusteros_v1_GetJobRequest, GetJobRequest__Output as _clusteros_v1_GetJobRequest__Output } from './clusteros/v1/GetJobRequest.ts';
 import type { GetLoadRequest as _clusteros_v1_GetLoadRequest, GetLoadRequest__Output as _clusteros_v1_GetLoadRequest__Output } from './clusteros/v1/GetLoadRequest.ts';
+import type { GetNotebookRouteRequest as _clusteros_v1_GetNotebookRouteRequest, GetNotebookRouteRequest__Output as _clusteros_v1_GetNotebookRouteRequest__Output } from './clusteros/v1/GetNotebookRouteRequest.ts';
 import type { GetUsageRequest as _clusteros_v1_GetUsageRequest, GetUsageRequest__Output as _clusteros_v1_GetUsageRequest__Output } from './clusteros/v1/GetUsageRequest.ts';
 import type { GetUsageResponse as _clusteros_v1_GetUsageResponse, GetUsageResponse__Output as _clusteros_v1_GetUsageResponse__Output } from './clusteros/v1/GetUsageResponse.ts';
 import type { GetWorkloadRequest as _clusteros_v1_GetWorkloadRequest, GetWorkloadRequest__Output as _clusteros_v1_GetWorkloadRequest__Output } from './clusteros/v1/GetWorkloadRequest.ts';
@@ -17,6 +18,8 @@ import type { Job as _clusteros_v1_Job, Job__Output as _clusteros_v1_Job__Output
 import type { JobCount as _clusteros_v1_JobCount, JobCount__Output as _clusteros_v1_JobCount__Output } from './clusteros/v1/JobCount.ts';
 import type { JobDetails as _clusteros_v1_JobDetails, JobDetails__Output as _clusteros_v1_JobDetails__Output } from './clusteros/v1/JobDetails.ts';
 import type { JobOutput as _clusteros_v1_JobOutput, JobOutput__Output as _clusteros_v1_JobOutput__Output } from './clusteros/v1/JobOutput.ts';
+import type { JobPort as _clusteros_v1_JobPort, JobPort__Output as _clusteros_v1_JobPort__Output } from './clusteros/v1/JobPort.ts';
+import type { JobPorts as _clusteros_v1_JobPorts, JobPorts__Output as _clusteros_v1_JobPorts__Output } from './clusteros/v1/JobPorts.ts';
 import type { JobProgress as _clusteros_v1_JobProgress, JobProgress__Output as _clusteros_v1_JobProgress__Output } from './clusteros/v1/JobProgress.ts';
 import type { JobRow as _clusteros_v1_JobRow, JobRow__Output as _clusteros_v1_JobRow__Output } from './clusteros/v1/JobRow.ts';
 import type { JobSample as _clusteros_v1_JobSample, JobSample__Output as _clusteros_v1_JobSample__Output } from './clusteros/v1/JobSample.ts';
@@ -35,11 +38,13 @@ import type { Notebook as _clusteros_v1_Notebook, Notebook__Output as _clusteros
 import type { PersonUse as _clusteros_v1_PersonUse, PersonUse__Output as _clusteros_v1_PersonUse__Output } from './clusteros/v1/PersonUse.ts';
 import type { Pod as _clusteros_v1_Pod, Pod__Output as _clusteros_v1_Pod__Output } from './clusteros/v1/Pod.ts';
 import type { RecoveredJob as _clusteros_v1_RecoveredJob, RecoveredJob__Output as _clusteros_v1_RecoveredJob__Output } from './clusteros/v1/RecoveredJob.ts';
+import type { Route as _clusteros_v1_Route, Route__Output as _clusteros_v1_Route__Output } from './clusteros/v1/Route.ts';
 import type { ServiceAddresses as _clusteros_v1_ServiceAddresses, ServiceAddresses__Output as _clusteros_v1_ServiceAddresses__Output } from './clusteros/v1/ServiceAddresses.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
 import type { StartNotebookRequest as _clusteros_v1_StartNotebookRequest, StartNotebookRequest__Output as _clusteros_v1_StartNotebookRequest__Output } from './clusteros/v1/StartNotebookRequest.ts';
 import type { StartNotebookResponse as _clusteros_v1_StartNotebookResponse, StartNotebookResponse__Output as _clusteros_v1_StartNotebookResponse__Output } from './clusteros/v1/StartNotebookResponse.ts';
 import type { TaskCount as _clusteros_v1_TaskCount, TaskCount__Output as _clusteros_v1_TaskCount__Output } from './clusteros/v1/TaskCount.ts';
+import type { Tunnel as _clusteros_v1_Tunnel, Tunnel__Output as _clusteros_v1_Tunnel__Output } from './clusteros/v1/Tunnel.ts';
 import type { Workload as _clusteros_v1_Workload, Workload__Output as _clusteros_v1_Workload__Output } from './clusteros/v1/Workload.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -58,6 +63,7 @@ export interface ProtoGrpcType {
       GetJobProgressRequest: MessageTypeDefinition<_clusteros_v1_GetJobProgressRequest, _clusteros_v1_GetJobProgressRequest__Output>
       GetJobRequest: MessageTypeDefinition<_clusteros_v1_GetJobRequest, _clusteros_v1_GetJobRequest__Output>
       GetLoadRequest: MessageTypeDefinition<_clusteros_v1_GetLoadRequest, _clusteros_v1_GetLoadRequest__Output>
+      GetNotebookRouteRequest: MessageTypeDefinition<_clusteros_v1_GetNotebookRouteRequest, _clusteros_v1_GetNotebookRouteRequest__Output>
       GetUsageRequest: MessageTypeDefinition<_clusteros_v1_GetUsageRequest, _clusteros_v1_GetUsageRequest__Output>
       GetUsageResponse: MessageTypeDefinition<_clusteros_v1_GetUsageResponse, _clusteros_v1_GetUsageResponse__Output>
       GetWorkloadRequest: MessageTypeDefinition<_clusteros_v1_GetWorkloadRequest, _clusteros_v1_GetWorkloadRequest__Output>
@@ -67,6 +73,8 @@ export interface ProtoGrpcType {
       JobCount: MessageTypeDefinition<_clusteros_v1_JobCount, _clusteros_v1_JobCount__Output>
       JobDetails: MessageTypeDefinition<_clusteros_v1_JobDetails, _clusteros_v1_JobDetails__Output>
       JobOutput: MessageTypeDefinition<_clusteros_v1_JobOutput, _clusteros_v1_JobOutput__Output>
+      JobPort: MessageTypeDefinition<_clusteros_v1_JobPort, _clusteros_v1_JobPort__Output>
+      JobPorts: MessageTypeDefinition<_clusteros_v1_JobPorts, _clusteros_v1_JobPorts__Output>
       JobProgress: MessageTypeDefinition<_clusteros_v1_JobProgress, _clusteros_v1_JobProgress__Output>
       JobRow: MessageTypeDefinition<_clusteros_v1_JobRow, _clusteros_v1_JobRow__Output>
       JobSample: MessageTypeDefinition<_clusteros_v1_JobSample, _clusteros_v1_JobSample__Output>
@@ -89,11 +97,13 @@ export interface ProtoGrpcType {
       Pod: MessageTypeDefinition<_clusteros_v1_Pod, _clusteros_v1_Pod__Output>
       RecoveredJob: MessageTypeDefinition<_clusteros_v1_RecoveredJob, _clusteros_v1_RecoveredJob__Output>
       ReportState: EnumTypeDefinition
+      Route: MessageTypeDefinition<_clusteros_v1_Route, _clusteros_v1_Route__Output>
       ServiceAddresses: MessageTypeDefinition<_clusteros_v1_ServiceAddresses, _clusteros_v1_ServiceAddresses__Output>
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
       StartNotebookRequest: MessageTypeDefinition<_clusteros_v1_StartNotebookRequest, _clusteros_v1_StartNotebookRequest__Output>
       StartNotebookResponse: MessageTypeDefinition<_clusteros_v1_StartNotebookResponse, _clusteros_v1_StartNotebookResponse__Output>
       TaskCount: MessageTypeDefinition<_clusteros_v1_TaskCount, _clusteros_v1_TaskCount__Output>
+      Tunnel: MessageTypeDefinition<_clusteros_v1_Tunnel, _clusteros_v1_Tunnel__Output>
       Workload: MessageTypeDefinition<_clusteros_v1_Workload, _clusteros_v1_Workload__Output>
     }
   }

@@ -1,7 +1,17 @@
 // `clusterctl job show`: says why a job waits or has ended.
 import type { JobDetails__Output } from '../../api/gen/clusteros/v1/JobDetails.ts';
+import type { Route__Output } from '../../api/gen/clusteros/v1/Route.ts';
 import { type ResourceRow, resourcesOf, startText, stateText, tasksText } from '../../api/job-text.ts';
+import {
+  audienceText,
+  missingPortsTexts,
+  portTitle,
+  tunnelCommand,
+  tunnelLink,
+  tunnelText,
+} from '../../api/route-text.ts';
 import { ageText } from '../../model/text.ts';
+import { clientIpIn } from '../client-ip.ts';
 import { credentialFor } from '../credential.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { type Column, detailFormats, print, tableText } from '../output.ts';
@@ -27,13 +37,14 @@ export function addJob(program: Verb): void {
     .addHelpText('before', examples)
     .verb(
       'show',
-      'Show why a job waits or has ended, what it used, and the end of its output.',
+      'Show why a job waits or has ended, what it used, its ports, and the end of its output.',
       detailFormats,
       waitTimeoutMsDefault,
     )
     .argument('<ID>', 'ID of a job, of an array, or of one of its tasks')
     .run(async (session, _flags, id: string) => {
-      const asked = session.client.getJob({ id, credential: await credentialFor(session, { outputOf: id }) });
+      const credential = await credentialFor(session, { outputOf: id });
+      const asked = session.client.getJob({ id, credential, clientIp: clientIpIn(session.shell) });
       const job = await withProgress(session, asked, async () => 'waiting for SLURM');
       await print(session, job, textOf(job, session.shell.nowMs()));
     });
@@ -63,5 +74,22 @@ function textOf(job: JobDetails__Output, nowMs: number): string {
       : `\nThe end of ${plain(path)}:\n${plainLines(text || '(empty)').replace(/^/gm, '  ')}\n`,
   );
   const head = lines.filter(line => typeof line === 'string').map(line => `${plain(line)}\n`);
-  return [...head, tableText(columns)(resourcesOf(job)), ...ends].join('');
+  return [...head, tableText(columns)(resourcesOf(job)), ...ends, portsText(job)].join('');
+}
+
+function routeLines({ link, tunnel }: Route__Output): readonly string[] {
+  const direct = link ? [`Open ${link}`] : [];
+  if (!tunnel) return direct;
+  return [...direct, tunnelText(link), tunnelCommand(tunnel), `Then open ${tunnelLink(tunnel)}`];
+}
+
+/** Comes last, because the output above it often has the program's own link, which works only on its machine. */
+function portsText({ ports, user }: JobDetails__Output): string {
+  if (!ports) return '';
+  const blocks = ports.listening.map(each => {
+    const steps = each.route ? routeLines(each.route) : [];
+    const title = `${portTitle(each)}. ${audienceText(each, user)}`;
+    return [plain(title), ...steps.map(line => `  ${plain(line)}`)].join('\n');
+  });
+  return [...blocks, ...missingPortsTexts(ports).map(plain)].map(block => `\n${block}\n`).join('');
 }

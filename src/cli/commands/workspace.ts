@@ -6,17 +6,19 @@ import { userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AdminError } from '../../api/admin-client.ts';
 import { startText, stateText, timeLeftText } from '../../api/job-text.ts';
+import { linkOf, tunnelCommand } from '../../api/route-text.ts';
 import {
   failureOf,
   isActive,
   isOpen,
-  linkOf,
   type RunAsOwner,
+  secretPathOf,
   submitWorkspace,
   type Wish,
   type Workspace,
   workspacesOf,
 } from '../../jobs/workspaces/workspaces.ts';
+import { clientIpIn } from '../client-ip.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
@@ -188,15 +190,23 @@ async function startNotebook(session: Session, wish: Wish): Promise<number> {
       `job ${job} has not started yet`,
       'run the same command again for its link',
     );
-  const { member } = await client.getMember({ member: own.node });
-  const link = await linkOf(runnerOf(session), own, ipIn(member?.address ?? ''));
-  if (!link)
+  const path = await secretPathOf(runnerOf(session), own);
+  if (!path)
     throw new CliError(exitCode.failed, `job ${job} only has the name of a notebook`, 'choose another name');
-  note(
-    shell,
-    'Open this link on your own computer. Keep it to yourself: anyone who has it can run programs as you.',
-  );
-  await print(session, { name: own.name, job, link }, `${link}\n`);
+  const route = await client.getNotebookRoute({
+    job,
+    user: userInfo().username,
+    node: own.node,
+    port: Number(own.comment),
+    clientIp: clientIpIn(shell),
+  });
+  const link = linkOf(route) + path;
+  const tunnel = route.tunnel ? tunnelCommand(route.tunnel) : '';
+  const how = tunnel
+    ? 'On your own computer, run this command and leave it running. Then open the link.'
+    : 'Open this link on your own computer.';
+  note(shell, `${how} Keep the link to yourself: anyone who has it can run programs as you.`);
+  await print(session, { name: own.name, job, link, tunnel }, `${tunnel && `${tunnel}\n`}${link}\n`);
   return exitCode.done;
 }
 

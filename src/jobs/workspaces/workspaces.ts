@@ -130,16 +130,9 @@ export async function workspacesOf(run: RunAsOwner): Promise<Workspace[]> {
   });
 }
 
-/**
- * Resolves with the link of a notebook that is open. It is a secret. Undefined if the job is not one that {@link submitWorkspace} has made.
- * @param ip the cluster address of its node
- */
-export async function linkOf(
-  run: RunAsOwner,
-  { job, comment: port }: Workspace,
-  ip: string,
-): Promise<string | undefined> {
+/** Resolves with the end of a notebook's link, which is a secret. Undefined if the job is not one that {@link submitWorkspace} has made. */
+export async function secretPathOf(run: RunAsOwner, { job }: Workspace): Promise<string | undefined> {
   const script = await run(['scontrol', 'write', 'batch_script', job, '-']);
   const [, path, token] = /^secret_path='(\w{1,64})'\ntoken='(\w{1,64})'$/m.exec(script) ?? [];
-  return token && `http://${ip.includes(':') ? `[${ip}]` : ip}:${port}/${path}/lab?token=${token}`;
+  return token && `${path}/lab?token=${token}`;
 }

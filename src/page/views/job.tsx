@@ -12,6 +12,7 @@ import {
 import { linkTo, type Me, useAnswer } from '../data.ts';
 import { Action, Advice, Ago, type Column, Problem, Share, State, Table } from '../parts.tsx';
 import { sum, toneOf } from '../texts.ts';
+import { Ports } from './job-ports.tsx';
 import { Progress } from './job-progress.tsx';
 
 const columns: readonly Column<ResourceRow>[] = [
@@ -117,6 +118,7 @@ export function Job({ id, me }: { readonly id: string; readonly me: Me }) {
           </p>
         )}
       </section>
+      {job.ports && <Ports ports={job.ports} user={user} />}
       <Use key={job.id} job={job} />
     </>
   );

@@ -5,6 +5,7 @@ import type { ListNotebooksResponse__Output } from '../../api/gen/clusteros/v1/L
 import type { Notebook__Output } from '../../api/gen/clusteros/v1/Notebook.ts';
 import { timeLeftText } from '../../api/job-text.ts';
 import type { OverviewMember } from '../../api/overview.ts';
+import { tunnelCommand, tunnelText } from '../../api/route-text.ts';
 import { linkTo, type Me, useAnswer } from '../data.ts';
 import { Action, Advice, Command, Problem, State, Table } from '../parts.tsx';
 import { jobColumns } from './jobs.tsx';
@@ -129,7 +130,7 @@ function Notebook({
   readonly notebook: Notebook__Output;
   readonly onStopped: () => void;
 }) {
-  const { job, name, state, note, link, node, folder } = notebook;
+  const { job, name, state, note, link, tunnel, node, folder } = notebook;
   const where = `on ${node}, ${timeLeftText(notebook, Date.now())}`;
   return (
     <li class="card notebook" data-id={name}>
@@ -139,6 +140,11 @@ function Notebook({
         </a>{' '}
         <State word={state} /> <span class="quiet">{state === 'ready' ? where : <Advice text={note} />}</span>
         <div class="quiet">{folder}</div>
+        {tunnel && (
+          <p>
+            {tunnelText('')} <Command text={tunnelCommand(tunnel)} />
+          </p>
+        )}
       </div>
       {state === 'waiting' && <a href={`#/jobs/${job}`}>Why, and until when?</a>}
       {link && (

@@ -72,6 +72,37 @@ const endedJob = {
     { path: '/tmp/errors', problem: 'it is a link' },
   ],
 };
+const tunnel = { user: 'ada', host: '100.64.0.1', localPort: 6006, target: '127.0.0.1', port: 6006 };
+const servingJob = {
+  ...endedJob,
+  state: 'RUNNING',
+  nodes: ['atlas', 'borea'],
+  why: 'The job runs.',
+  fix: '',
+  endedAtMs: 0,
+  outputs: [],
+  ports: {
+    listening: [
+      { node: 'atlas', port: 24_001, program: 'python3', isShared: true, notebook: 'notebook' },
+      {
+        node: 'atlas',
+        port: 24_002,
+        program: '\x1b[2J',
+        isShared: true,
+        route: { link: 'http://100.64.0.1:24002/' },
+      },
+      {
+        node: 'atlas',
+        port: 6006,
+        program: 'tensorboard',
+        isPrivate: true,
+        route: { link: 'http://100.64.0.1:6006/', tunnel },
+      },
+    ],
+    others: 12,
+    unknownOn: ['borea'],
+  },
+};
 const waitingArray = {
   ...askedJob,
   id: '18_1',
@@ -438,6 +469,7 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
   job: [
     ['job show 17', { getJob: endedJob }],
     ['job show 17 -o json', { getJob: endedJob }],
+    ['job show 17', { getJob: servingJob }],
     ['job show 18', { getJob: waitingArray }],
   ],
 };

@@ -5,6 +5,7 @@ import { loadOver, usedHours } from '../accounting/history.ts';
 import type { GpuUses } from './gpu-use.ts';
 import { jobFacts } from './job-facts.ts';
 import { listJobs } from './job-list.ts';
+import { jobPorts } from './job-ports.ts';
 import type { JobSamples } from './job-samples.ts';
 import { jobOutput } from './output.ts';
 import { cancelJob, workloadOn } from './workload.ts';
@@ -23,4 +24,5 @@ export const reportRequests = (
   'slurm.jobOutput': jobOutput,
   'slurm.gpuUse': (host, { id }) => gpuUses.of(host, id),
   'slurm.jobSamples': async (_host, { id }) => samples.of(id),
+  'slurm.jobPorts': jobPorts,
 });

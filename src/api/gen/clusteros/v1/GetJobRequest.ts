@@ -4,9 +4,11 @@
 export interface GetJobRequest {
   'id'?: (string);
   'credential'?: (string);
+  'clientIp'?: (string);
 }
 
 export interface GetJobRequest__Output {
   'id': (string);
   'credential': (string);
+  'clientIp': (string);
 }

@@ -2,6 +2,7 @@
 
 import type { JobOutput as _clusteros_v1_JobOutput, JobOutput__Output as _clusteros_v1_JobOutput__Output } from '../../clusteros/v1/JobOutput.ts';
 import type { TaskCount as _clusteros_v1_TaskCount, TaskCount__Output as _clusteros_v1_TaskCount__Output } from '../../clusteros/v1/TaskCount.ts';
+import type { JobPorts as _clusteros_v1_JobPorts, JobPorts__Output as _clusteros_v1_JobPorts__Output } from '../../clusteros/v1/JobPorts.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JobDetails {
@@ -30,6 +31,7 @@ export interface JobDetails {
   'gpuMemoryMib'?: (number | string | Long);
   'outputs'?: readonly (_clusteros_v1_JobOutput)[];
   'tasks'?: readonly (_clusteros_v1_TaskCount)[];
+  'ports'?: (_clusteros_v1_JobPorts | null);
 }
 
 export interface JobDetails__Output {
@@ -58,4 +60,5 @@ export interface JobDetails__Output {
   'gpuMemoryMib': (number);
   'outputs': (_clusteros_v1_JobOutput__Output)[];
   'tasks': (_clusteros_v1_TaskCount__Output)[];
+  'ports': (_clusteros_v1_JobPorts__Output | null);
 }

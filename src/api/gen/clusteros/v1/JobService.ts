@@ -7,6 +7,7 @@ import type { CancelJobResponse as _clusteros_v1_CancelJobResponse, CancelJobRes
 import type { GetJobProgressRequest as _clusteros_v1_GetJobProgressRequest, GetJobProgressRequest__Output as _clusteros_v1_GetJobProgressRequest__Output } from '../../clusteros/v1/GetJobProgressRequest.ts';
 import type { GetJobRequest as _clusteros_v1_GetJobRequest, GetJobRequest__Output as _clusteros_v1_GetJobRequest__Output } from '../../clusteros/v1/GetJobRequest.ts';
 import type { GetLoadRequest as _clusteros_v1_GetLoadRequest, GetLoadRequest__Output as _clusteros_v1_GetLoadRequest__Output } from '../../clusteros/v1/GetLoadRequest.ts';
+import type { GetNotebookRouteRequest as _clusteros_v1_GetNotebookRouteRequest, GetNotebookRouteRequest__Output as _clusteros_v1_GetNotebookRouteRequest__Output } from '../../clusteros/v1/GetNotebookRouteRequest.ts';
 import type { GetUsageRequest as _clusteros_v1_GetUsageRequest, GetUsageRequest__Output as _clusteros_v1_GetUsageRequest__Output } from '../../clusteros/v1/GetUsageRequest.ts';
 import type { GetUsageResponse as _clusteros_v1_GetUsageResponse, GetUsageResponse__Output as _clusteros_v1_GetUsageResponse__Output } from '../../clusteros/v1/GetUsageResponse.ts';
 import type { GetWorkloadRequest as _clusteros_v1_GetWorkloadRequest, GetWorkloadRequest__Output as _clusteros_v1_GetWorkloadRequest__Output } from '../../clusteros/v1/GetWorkloadRequest.ts';
@@ -19,6 +20,7 @@ import type { ListNotebooksResponse as _clusteros_v1_ListNotebooksResponse, List
 import type { ListRecoveredJobsRequest as _clusteros_v1_ListRecoveredJobsRequest, ListRecoveredJobsRequest__Output as _clusteros_v1_ListRecoveredJobsRequest__Output } from '../../clusteros/v1/ListRecoveredJobsRequest.ts';
 import type { ListRecoveredJobsResponse as _clusteros_v1_ListRecoveredJobsResponse, ListRecoveredJobsResponse__Output as _clusteros_v1_ListRecoveredJobsResponse__Output } from '../../clusteros/v1/ListRecoveredJobsResponse.ts';
 import type { Load as _clusteros_v1_Load, Load__Output as _clusteros_v1_Load__Output } from '../../clusteros/v1/Load.ts';
+import type { Route as _clusteros_v1_Route, Route__Output as _clusteros_v1_Route__Output } from '../../clusteros/v1/Route.ts';
 import type { StartNotebookRequest as _clusteros_v1_StartNotebookRequest, StartNotebookRequest__Output as _clusteros_v1_StartNotebookRequest__Output } from '../../clusteros/v1/StartNotebookRequest.ts';
 import type { StartNotebookResponse as _clusteros_v1_StartNotebookResponse, StartNotebookResponse__Output as _clusteros_v1_StartNotebookResponse__Output } from '../../clusteros/v1/StartNotebookResponse.ts';
 import type { Workload as _clusteros_v1_Workload, Workload__Output as _clusteros_v1_Workload__Output } from '../../clusteros/v1/Workload.ts';
@@ -59,6 +61,15 @@ export interface JobServiceClient extends grpc.Client {
   getLoad(argument: _clusteros_v1_GetLoadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_Load__Output>): grpc.ClientUnaryCall;
   getLoad(argument: _clusteros_v1_GetLoadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Load__Output>): grpc.ClientUnaryCall;
   getLoad(argument: _clusteros_v1_GetLoadRequest, callback: grpc.requestCallback<_clusteros_v1_Load__Output>): grpc.ClientUnaryCall;
+  
+  GetNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  GetNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  GetNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  GetNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  getNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  getNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  getNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
+  getNotebookRoute(argument: _clusteros_v1_GetNotebookRouteRequest, callback: grpc.requestCallback<_clusteros_v1_Route__Output>): grpc.ClientUnaryCall;
   
   GetUsage(argument: _clusteros_v1_GetUsageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
   GetUsage(argument: _clusteros_v1_GetUsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
@@ -125,6 +136,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   GetLoad: grpc.handleUnaryCall<_clusteros_v1_GetLoadRequest__Output, _clusteros_v1_Load>;
   
+  GetNotebookRoute: grpc.handleUnaryCall<_clusteros_v1_GetNotebookRouteRequest__Output, _clusteros_v1_Route>;
+  
   GetUsage: grpc.handleUnaryCall<_clusteros_v1_GetUsageRequest__Output, _clusteros_v1_GetUsageResponse>;
   
   GetWorkload: grpc.handleUnaryCall<_clusteros_v1_GetWorkloadRequest__Output, _clusteros_v1_Workload>;
@@ -144,6 +157,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   GetJob: MethodDefinition<_clusteros_v1_GetJobRequest, _clusteros_v1_JobDetails, _clusteros_v1_GetJobRequest__Output, _clusteros_v1_JobDetails__Output>
   GetJobProgress: MethodDefinition<_clusteros_v1_GetJobProgressRequest, _clusteros_v1_JobProgress, _clusteros_v1_GetJobProgressRequest__Output, _clusteros_v1_JobProgress__Output>
   GetLoad: MethodDefinition<_clusteros_v1_GetLoadRequest, _clusteros_v1_Load, _clusteros_v1_GetLoadRequest__Output, _clusteros_v1_Load__Output>
+  GetNotebookRoute: MethodDefinition<_clusteros_v1_GetNotebookRouteRequest, _clusteros_v1_Route, _clusteros_v1_GetNotebookRouteRequest__Output, _clusteros_v1_Route__Output>
   GetUsage: MethodDefinition<_clusteros_v1_GetUsageRequest, _clusteros_v1_GetUsageResponse, _clusteros_v1_GetUsageRequest__Output, _clusteros_v1_GetUsageResponse__Output>
   GetWorkload: MethodDefinition<_clusteros_v1_GetWorkloadRequest, _clusteros_v1_Workload, _clusteros_v1_GetWorkloadRequest__Output, _clusteros_v1_Workload__Output>
   ListJobs: MethodDefinition<_clusteros_v1_ListJobsRequest, _clusteros_v1_ListJobsResponse, _clusteros_v1_ListJobsRequest__Output, _clusteros_v1_ListJobsResponse__Output>

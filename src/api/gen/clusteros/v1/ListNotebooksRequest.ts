@@ -2,7 +2,9 @@
 
 
 export interface ListNotebooksRequest {
+  'clientIp'?: (string);
 }
 
 export interface ListNotebooksRequest__Output {
+  'clientIp': (string);
 }

@@ -1,6 +1,7 @@
 // Original file: proto/clusteros/v1/job.proto
 
 import type { NotebookState as _clusteros_v1_NotebookState, NotebookState__Output as _clusteros_v1_NotebookState__Output } from '../../clusteros/v1/NotebookState.ts';
+import type { Tunnel as _clusteros_v1_Tunnel, Tunnel__Output as _clusteros_v1_Tunnel__Output } from '../../clusteros/v1/Tunnel.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Notebook {
@@ -12,6 +13,7 @@ export interface Notebook {
   'node'?: (string);
   'folder'?: (string);
   'limitAtMs'?: (number | string | Long);
+  'tunnel'?: (_clusteros_v1_Tunnel | null);
 }
 
 export interface Notebook__Output {
@@ -23,4 +25,5 @@ export interface Notebook__Output {
   'node': (string);
   'folder': (string);
   'limitAtMs': (number);
+  'tunnel': (_clusteros_v1_Tunnel__Output | null);
 }
