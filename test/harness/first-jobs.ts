@@ -1,7 +1,9 @@
-// The examples of docs/first-jobs.md. faults/fleet/containers.test.ts runs those of one heading, and faults/people/first-jobs.test.ts the rest.
+// The examples of docs/first-jobs.md. faults/fleet/containers.test.ts runs those about containers, faults/people/notebooks.test.ts those about
+// servers, and faults/people/first-jobs.test.ts the rest.
 import { readFileSync } from 'node:fs';
 
 export const containerHeading = 'Run a container';
+export const serverHeadings = ['Open TensorBoard or another server', 'Share a server with your lab'];
 
 /** Each code block, with the heading above it. */
 export const firstJobs = readFileSync(new URL('../../docs/first-jobs.md', import.meta.url), 'utf8')

@@ -5,7 +5,7 @@ import { after } from 'node:test';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { giveUv, type People, startLab } from '../../harness/cluster/people.ts';
 import { exec } from '../../harness/exec.ts';
-import { containerHeading, firstJobs } from '../../harness/first-jobs.ts';
+import { containerHeading, firstJobs, serverHeadings } from '../../harness/first-jobs.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { replaced } from '../../harness/guide.ts';
@@ -55,7 +55,8 @@ const expected: Readonly<Record<string, RegExp>> = {
   'Work with many small files': /\['1'\]/,
 };
 
-for (const { heading, script } of firstJobs.filter(each => each.heading !== containerHeading))
+const elsewhere = [containerHeading, ...serverHeadings];
+for (const { heading, script } of firstJobs.filter(each => !elsewhere.includes(each.heading)))
   step(`${heading}: ${script.split('\n')[0]}`, async t => {
     const output = await follow(script);
     t.diagnostic(output.slice(-600));

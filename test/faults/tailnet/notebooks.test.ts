@@ -15,8 +15,10 @@ import {
   startBoth,
   until,
 } from '../../harness/cluster/notebooks.ts';
+import { untilOutput } from '../../harness/cluster/observe.ts';
 import { installUv } from '../../harness/cluster/people.ts';
 import { giveSize } from '../../harness/cluster/sizes.ts';
+import { openedIn, startTunnel, useEditor } from '../../harness/cluster/tunnels.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { asRoot, journey } from '../../harness/journey.ts';
@@ -72,6 +74,44 @@ step('bob finds no secret of hers on the machine', () => searchTheMachine(scene)
 step("bob's own server gets nothing from her browser", () => lureTheBrowser(scene));
 step('she follows her job live, and the page gives bob neither its output nor her account', () =>
   misuseThePage(scene),
+);
+
+step('her own device opens a private port by its link, and a port on localhost through SSH', async t => {
+  const { member, ada } = scene;
+  const { host: laptop } = tailnet.hosts[1] as TailnetHost;
+  member.writeFile(
+    '/root/ada.pub',
+    await asRoot(
+      laptop,
+      "mkdir -p .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub",
+    ),
+  );
+  laptop.writeFile('/root/.ssh/config', 'StrictHostKeyChecking accept-new\nBatchMode yes\nLogLevel ERROR\n');
+  await asRoot(member, 'clusterctl user key ada ada.pub');
+  // The grants now name her login.
+  await tailnet.control.setPolicy(JSON.parse(`{${await asRoot(member, 'clusterctl invite grants')}}`));
+  const serve = 'python3 -m http.server 7001 & python3 -m http.server -b 127.0.0.1 7002';
+  const submit = `mkdir site; cd site; echo results >index.html; sbatch --parsable -t 20 --mem 100 --wrap '${serve}'`;
+  const id = (await asPerson(member, 'ada', submit)).trim();
+  const show = `ssh ada@${new URL(scene.link).hostname} clusterctl job show ${id}`;
+  const text = await untilOutput(laptop, show, /^Port 7001 .*^Port 7002 /ms);
+  t.diagnostic(text);
+  const [, open = '', local = ''] = text.split(/^(?=Port )/m);
+  assert.match(open, /^ {2}Open http:\/\/100\.[\d.]+:7001\/$/m);
+  await startTunnel(laptop, local);
+  const tab = await ada.page.context().newPage();
+  for (const block of [open, local]) {
+    await tab.goto(openedIn(block));
+    await until(tab, 'body', 'results');
+  }
+  await tab.close();
+  await ada.page.goto(`${new URL(ada.page.url()).origin}/#/jobs/${id}`);
+  await until(ada.page, '.ports a', openedIn(open));
+  await asRoot(member, `scancel ${id}`);
+});
+
+step('an editor works, and its sshd is not among the ports', () =>
+  useEditor((tailnet.hosts[1] as TailnetHost).host, { ip: new URL(scene.link).hostname }, 'ada'),
 );
 
 step(
