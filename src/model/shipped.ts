@@ -81,7 +81,7 @@ export type WatchedPart = Omit<ShippedPart, 'package'>;
 /** SLURM's makers fix faults that Debian's source keeps. This is the last release whose notes we have read for them (decision 0023). */
 export const upstreamSlurm: WatchedPart = {
   name: 'release notes of SLURM',
-  version: '26.05.5',
+  version: '26.05.7',
   source: { kind: 'github', name: 'SchedMD/slurm' },
   branch: '26.05',
 };

@@ -14,7 +14,7 @@ const mungeBackports = [
   /^0\.5\.16-(1ubuntu0\.[1-9]|1\.[1-9]|[2-9])/,
 ];
 /** The release of SLURM that has the fixes in deploy/slurm/patches. */
-const slurmFixedIn = '26.05.5';
+const slurmFixedIn = '26.05.7';
 
 /** Says what is wrong with this version of the package `munge`; undefined if nothing is. Pure. */
 export function mungeFault(version: string): Problem | undefined {

@@ -1,11 +1,14 @@
 // Tests what counts as a security update, and what a member says about software that lacks fixes. faults/fleet/security.test.ts uses real apt.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { supportFields } from '../../../deploy/package/security-fields.ts';
+import { revision } from '../../../deploy/slurm/sources.ts';
 import { Installer } from '../../../src/integrations/apt/install.ts';
 import { sourceText } from '../../../src/integrations/apt/release.ts';
 import { k3sBranchOf } from '../../../src/integrations/k3s/view.ts';
 import { mungeFault } from '../../../src/integrations/slurm/vulnerabilities.ts';
 import { releaseFiles } from '../../../src/model/install-line.ts';
+import { controlFields, shipped } from '../../../src/model/shipped.ts';
 import type { Survey } from '../../../src/model/upgrade.ts';
 import type { ClusterView } from '../../../src/model/view.ts';
 import { pendingUpdates, securityUpdates, targetOf } from '../../../src/operations/upgrade/pending.ts';
@@ -61,6 +64,16 @@ test('an update of ours counts as a security update, unless its security level i
     ]),
     ['clusteros-slurm=24.11.5+c2', 'tailscale=2', 'vim=2'],
   );
+});
+
+test("the present revision of SLURM's patches is a security update for a lab with the second one", async () => {
+  const [from, to] = [2, revision.number].map(number => `${shipped.slurm.version}+pmix5.0.7.1+c${number}`);
+  const level = supportFields(shipped.slurm)[controlFields.securityLevel] ?? '';
+  const levels = { [`${from}`]: level, [`${to}`]: level };
+  assert.ok(revision.number > 2);
+  assert.deepEqual(await securityTargets([`clusteros-slurm ${from} ${to}`], { levels }), [
+    `clusteros-slurm=${to}`,
+  ]);
 });
 
 test('a security update stays in the release of k3s and of SLURM, and an upgrade takes one minor release', async () => {
