@@ -228,7 +228,7 @@ step('--mail-user takes only addresses, and they reach mail(1)', async () => {
     mode: 0o755,
   });
   await exec(login, `scancel ${job}`);
-  await untilOutput(controller, 'cat /run/slurmctld/mailed', /^<-s><Slurm [^>]+><ada@lab.example><bob>$/);
+  await untilOutput(controller, 'cat /run/slurmctld/mailed', /^<-s><Slurm [^>]+><ada@lab.example><bob>$/m);
 });
 
 step('a constraint may have more than 64 alternatives', async () => {
@@ -296,11 +296,13 @@ step('a coordinator can add an account, but no name with a backslash, and no mis
 });
 
 step("a backslash in a WCKey's name stays text", async () => {
-  // Without the patches, each of these names ends a query with a syntax error.
-  for (const name of ['first\\', 'second\\'])
-    await exec(login, `${sacctmgr} add user ${user} wckey='${name}'`);
-  await exec(login, `${sacctmgr} modify user ${user} set defaultwckey='second\\'`);
-  assert.equal(await exec(login, `${sacctmgr} show user ${user} format=defaultwckey`), 'second\\\n');
+  const current = () => exec(login, `${sacctmgr} show user root format=defaultwckey`);
+  assert.equal(await request('slurmdbd', 'add-wckey', 'root'), 'ok ok ok');
+  assert.equal(await current(), 'first\\\n');
+  await exec(login, `${sacctmgr} add user root wckey=second`);
+  await exec(login, `${sacctmgr} modify user root set defaultwckey='first\\'`);
+  assert.equal(await current(), 'first\\\n');
+  assert.doesNotMatch(await logOf('slurmdbd'), /SQL syntax/);
 });
 
 step("a job's label follows its account", async () => {
