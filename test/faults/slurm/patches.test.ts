@@ -246,6 +246,20 @@ step('with --stepmgr, a step can name its job as an array task', async () => {
   await exec(login, asUser(`sbatch --wait --stepmgr --array=0 --mem=10 -o /dev/null --wrap '${srun}'`));
 });
 
+step("only its owner and root get a running step's command line", async () => {
+  await exec(
+    login,
+    asUser(`sbatch --mem=10 -o /dev/null -J private --wrap 'srun sh -c "sleep 1d" step-secret'`),
+  );
+  const show = 'scontrol --json show step; squeue --steps --json';
+  await untilOutput(login, show, /step-secret/);
+  assert.match(await exec(login, asUser(show)), /step-secret/);
+  const seen = await exec(login, `runuser -u nobody -- sh -c '${show}'`);
+  assert.match(seen, /"name": "sh"/);
+  assert.doesNotMatch(seen, /step-secret/);
+  await exec(login, 'scancel --name=private');
+});
+
 step('slurmdbd reads nothing from a connection without a valid greeting', async () => {
   const extra = [
     'MCSPlugin=mcs/account',
@@ -260,6 +274,20 @@ step('slurmdbd reads nothing from a connection without a valid greeting', async 
   assert.equal(await request('slurmdbd', 'greeting-with-ping'), 'closed');
   assert.match(await logOf('slurmdbd'), /begins with message type 1407.*contains message type 1008/s);
   assert.equal(await request('slurmdbd', 'truncated-statistics', 'root'), 'error');
+});
+
+step("a user whose name is an SQL pattern for another's does not get her records", async () => {
+  await exec(login, 'clusterctl user add a_a');
+  await waitForHealthy(login);
+  await exec(login, asUser('srun --mem=10 true record-secret'));
+  const records = 'sacct --allusers --parsable2 --format=submitline';
+  await untilOutput(login, `runuser -u ${user} -- ${records}`, /record-secret/);
+  await untilOutput(
+    login,
+    `runuser -u a_a -- sh -c 'cd /; srun --mem=10 true own-job; ${records}'`,
+    /true own-job/,
+  );
+  assert.doesNotMatch(await exec(login, `runuser -u a_a -- ${records}`), /record-secret/);
 });
 
 step("a user cannot change the controller's address in the database", async () => {
