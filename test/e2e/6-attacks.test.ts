@@ -304,7 +304,7 @@ step(
       await login('eve', a, `srun --mem=30 -w ${member.name} ${attempt(target.ip)}`),
       'refused open\n',
     );
-    assert.equal(await exec(outsider, sockets('try', target.ip, '6006', '24100')), 'refused open\n');
+    assert.equal(await exec(outsider, sockets('try', target.ip, '6006', '24100')), 'refused refused\n');
     await exec(target, ['scancel', '--user=ada']);
     await job;
   },

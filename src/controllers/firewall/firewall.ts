@@ -179,7 +179,8 @@ class FirewallRole implements RoleGroup {
           ...older.flatMap(publishedAddresses),
         ],
         isUpgrading: older.some(isHere),
-        labNetworks: accessIn(view).networks,
+        // A network without Tailscale may have the same addresses, but is not encrypted.
+        sharedWith: own.facts.tailnetDevice ? 'tailnet' : accessIn(view).networks,
       },
       ...((canRun(own, 'k3s') || coordinatorOf(view)) && {
         kubernetes: kubernetesPolicy(view, ownIp, this.#agentPorts),

@@ -35,8 +35,8 @@ export interface PrivatePorts {
   readonly olderMembers: readonly string[];
   /** Whether one of them is running. It has not published its IPv6 addresses. */
   readonly isUpgrading: boolean;
-  /** Without a tailnet, the networks that may reach the ports for sharing. */
-  readonly labNetworks: readonly string[];
+  /** The other computers that may reach the ports for sharing: the tailnet's, or those in these networks. */
+  readonly sharedWith: 'tailnet' | readonly string[];
 }
 
 type Policy = Surroundings & { readonly privatePorts: PrivatePorts; readonly daemonIds: readonly number[] };
@@ -137,12 +137,12 @@ function numberRules({ owners, olderMembers }: PrivatePorts): readonly string[] 
 
 /** Accepts or refuses the answer of a user's listener. Returns for any other listener. */
 function listenerRules(policy: Policy): readonly string[] {
-  const { owners, labNetworks } = policy.privatePorts;
+  const { owners, sharedWith } = policy.privatePorts;
   if (owners.length === 0) return [];
   const lab = [
     ...insiders(policy, 'out'),
     ...addressIn(policy.otherAddresses, 'out'),
-    ...(policy.hasTailnet ? tailnet(policy, 'out') : addressIn(labNetworks, 'out')),
+    ...(sharedWith === 'tailnet' ? tailnet(policy, 'out') : addressIn(sharedWith, 'out')),
   ];
   return [
     `${hasMark(numbers.root)} return`,

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { containerScript } from '../../model/containers.ts';
-import { notebookPorts } from '../../model/notebooks.ts';
+import { sharedPorts } from '../../model/firewall.ts';
 import { limitAtMsFrom } from '../../model/time.ts';
 
 /** Runs a program as the user, and resolves with its output. Rejects if it fails. */
@@ -64,8 +64,8 @@ function scriptOf({ kind, image = '', readsProfile }: Wish): string {
   return withVariables(start + readScript(new URL('./jupyter.sh', import.meta.url)), {
     secret_path: randomBytes(12).toString('hex'),
     token: randomBytes(24).toString('hex'),
-    first_port: notebookPorts.first,
-    last_port: notebookPorts.last,
+    first_port: sharedPorts.first,
+    last_port: sharedPorts.last,
     ...shared,
     launcher: readScript(new URL('./jupyter.py', import.meta.url)),
   });

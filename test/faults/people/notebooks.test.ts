@@ -4,6 +4,7 @@ import { after } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { controllerOf, labTree } from '../../harness/cluster/cluster.ts';
+import { sockets } from '../../harness/cluster/documented-ports.ts';
 import {
   askAs,
   asPerson,
@@ -24,6 +25,7 @@ import { giveSize } from '../../harness/cluster/sizes.ts';
 import { openedIn, sshLineIn, startTunnel, useEditor } from '../../harness/cluster/tunnels.ts';
 import { wheelsOf } from '../../harness/cluster/wheels.ts';
 import { must } from '../../harness/command.ts';
+import { exec } from '../../harness/exec.ts';
 import { firstJobs, serverHeadings } from '../../harness/first-jobs.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
@@ -80,6 +82,7 @@ step('a notebook is reached through SSH at first, and the tunnel ends with it', 
   );
   assert.match(printed, new RegExp(`^ssh .* ada@${b.ip} `, 'm'));
   const port = await tunnel(printed);
+  assert.equal(await exec(outside, sockets('try', b.ip, String(port))), 'refused\n');
   const { page } = await visit('ada', linkIn(printed));
   const { hostname, pathname, searchParams } = new URL(linkIn(printed));
   assert.equal(hostname, '127.0.0.1');

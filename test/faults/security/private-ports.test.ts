@@ -76,7 +76,7 @@ async function load(changes: Partial<Policy> = {}, ports: Partial<Policy['privat
       owners: portOwners(users, [], [{ account: 'ada', ip: laptop.ip }]),
       olderMembers: [],
       isUpgrading: false,
-      labNetworks: [],
+      sharedWith: 'tailnet',
       ...ports,
     },
     ...changes,
@@ -132,10 +132,10 @@ step('on a tailnet, her own device gets in, and other devices reach only what sh
 });
 
 step('without a tailnet, other computers are refused until their network is allowed', async () => {
-  await load({ hasTailnet: false }, { owners: portOwners(users, [], []) });
+  await load({ hasTailnet: false }, { owners: portOwners(users, [], []), sharedWith: [] });
   assert.equal(await tryAs(root, stranger, a.ip), none);
   assert.equal(await tryAs(bob, b, a.ip), onlyShared);
-  await load({ hasTailnet: false }, { owners: portOwners(users, [], []), labNetworks: [stranger.ip] });
+  await load({ hasTailnet: false }, { owners: portOwners(users, [], []), sharedWith: [stranger.ip] });
   assert.equal(await tryAs(root, stranger, a.ip), onlyShared);
   assert.equal(await tryAs(root, laptop, a.ip), none);
 });
