@@ -55,7 +55,10 @@ async function dropUnwanted(
   for (const [name, uid] of Object.entries(record.users))
     if (!isWanted(name, uid))
       await attempt(`delete user ${name}`, async () => {
-        await deleteUser(host, name, { uid, range: rangeOf(rangeOwners, uid) });
+        // A machine that leaves has no list. It may come back, and her slice may hold the sudo that removes the package.
+        if (rangeOwners.includes(uid))
+          await endRemoved(host, name, { uid, range: rangeOf(rangeOwners, uid) });
+        await deleteUser(host, name, uid);
         delete record.users[name];
       });
   for (const [name, adoption] of Object.entries(record.adopted))
@@ -174,11 +177,14 @@ async function matchExpiry(host: Host, { name, expires }: User): Promise<void> {
   if (entry && present !== wanted) await run(host, 'usermod', ['--expiredate', expires ?? '', name]);
 }
 
-async function deleteUser(host: Host, name: string, person: Person): Promise<void> {
-  const { uid } = person;
-  if ((await localUser(host, name))?.uid !== uid) return;
-  await stopSchedules(host, name, uid);
+async function endRemoved(host: Host, name: string, person: Person): Promise<void> {
+  if ((await localUser(host, name))?.uid !== person.uid) return;
+  await stopSchedules(host, name, person.uid);
   await endSessions(host, person);
+}
+
+async function deleteUser(host: Host, name: string, uid: number): Promise<void> {
+  if ((await localUser(host, name))?.uid !== uid) return;
   // userdel refuses to delete a user with running processes, such as those of her jobs. pkill exits with 1 if the user has no processes.
   await run(host, 'pkill', ['--signal', 'KILL', '--uid', String(uid)], [0, 1]);
   await host.pause(processEndMs);

@@ -46,16 +46,16 @@ export async function processesOn(host: Host): Promise<readonly Process[]> {
 }
 
 /**
- * Jobs run in the scope of slurmstepd, or else in our unit of slurmd. Our tasks also use her UID. Containers and pods have a scope or no
- * unit at all, and a UID such as 1000 means somebody else in them.
+ * The units that start programs for people. Her jobs and our tasks have others. So do containers and pods, in which a UID such as 1000
+ * means somebody else.
  */
-const isSpared = ({ unit }: Process) =>
-  unit.startsWith('clusteros-') || !(unit.endsWith('.service') || unit.startsWith('session-'));
+const loginUnits = /^(session-.*\.scope|(cron|atd|sshd?|(serial-)?getty|tailscaled)(@.*)?\.service)$/;
 
 /** Her slice also has what she has started with sudo. The rest comes from cron, at, or a login without pam_systemd. */
 export const isOwnedBy = ({ uid, range }: Person, process: Process): boolean =>
   process.slice === sliceOf(uid) ||
-  ((process.uid === uid || (range !== undefined && covers(range, process.uid))) && !isSpared(process));
+  ((process.uid === uid || (range !== undefined && covers(range, process.uid))) &&
+    loginUnits.test(process.unit));
 
 /** Ends her logins, her user services, and all that they, cron or at have started. @throws Error if some of it still runs */
 export async function endSessions(host: Host, person: Person): Promise<void> {

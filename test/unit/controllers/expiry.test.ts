@@ -35,6 +35,7 @@ const others = {
   unconfinedJob: '20000 clusteros.slice clusteros-slurmd-1234.service',
   restore: '20000 system.slice clusteros-task-restore.service',
   dockerImage: '20000 system.slice docker-4f2a.scope',
+  podmanService: '20000 system.slice grafana.service',
   pod: '20000 - -',
   cronItself: '0 system.slice cron.service',
   colleague: '20001 user-20001.slice session-5.scope',
