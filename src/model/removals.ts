@@ -1,6 +1,13 @@
 // Remembers who was removed, and which keys and rights. An old file or a backup still has them, and must not bring them back unnoticed. Pure.
 import { z } from 'zod';
-import { settingsIn as accessIn, accessRoles, isPersonal, isSameLogin } from './access.ts';
+import {
+  settingsIn as accessIn,
+  accessRoles,
+  currentAccessIn,
+  isPersonal,
+  isSameLogin,
+  accessIn as wholeAccessIn,
+} from './access.ts';
 import { settingsIn as firewallIn } from './firewall.ts';
 import { settingsIn as packagesIn } from './packages.ts';
 import { settingsError } from './schema.ts';
@@ -129,6 +136,25 @@ export interface Change {
   readonly wallMs: number;
 }
 
+/** An entry that has ended with its account counts again if a change takes the account out of it. */
+function unlinkedRights({ before, after, wallMs }: Change): readonly Right[] {
+  const current = ({ settings }: Settings) => currentAccessIn({ settings, wallMs }).entries;
+  const ended = wholeAccessIn(before).entries.filter(
+    ({ who }) => !current(before).some(each => each.who === who),
+  );
+  return ended.flatMap(({ who, account = who }) =>
+    current(after)
+      .filter(each => each.who === who && each.account !== account)
+      .map(
+        ({ role }): Right => ({
+          id: `role ${who} ${role}`,
+          names: [account, who],
+          text: `the role ${role} of ${who}`,
+        }),
+      ),
+  );
+}
+
 /** Returns what the change would bring back, unless one of `confirmed` names it. */
 export function reinstatementsBy(
   { before, after, later, wallMs }: Change,
@@ -146,13 +172,17 @@ export function reinstatementsBy(
   const returning = nextUsers
     .map(({ name }) => name)
     .filter(name => removed.has(accountRight(name).id) && !present.has(accountRight(name).id));
+  const laterUsers = (later && ifReadable(() => usersIn(later))?.users) ?? [];
   const renewed = nextUsers
     .filter(user => !hasExpired(user, wallMs))
-    .filter(({ name }) => users.some(each => each.name === name && hasExpired(each, wallMs)))
+    .filter(({ name }) =>
+      [...users, ...laterUsers].some(each => each.name === name && hasExpired(each, wallMs)),
+    )
     .map(({ name }): Right => ({ ...accountRight(name), text: 'the expired account' }));
   // A user who returns is shown with all that she would get.
   const open = [
     ...renewed,
+    ...unlinkedRights({ before, after, wallMs }),
     ...added.filter(({ id, names: [name] }) =>
       returning.includes(name) ? id !== lastingRight(name).id : removed.has(id),
     ),

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { getConfig } from '../../../src/agent/handlers/config.ts';
 import { restoreCluster } from '../../../src/agent/handlers/restores.ts';
 import { removeUser } from '../../../src/agent/handlers/users.ts';
+import { reinstatementsBy } from '../../../src/model/removals.ts';
 import { newCluster } from './config-cluster.ts';
 
 type Cluster = Awaited<ReturnType<typeof newCluster>>;
@@ -134,6 +135,27 @@ test('an expired account gets a later date only by name', async () => {
   cluster.agent.view = () => ({ ...view(), wallMs: Date.parse('2027-06-01') });
   for (const date of ['2027-07-01', '2027-08-01', '2027-05-01']) await apply(cluster, until(date));
   await assert.rejects(apply(cluster, until('2027-08-01')), /bob \(the expired account\)/);
+});
+
+test("neither a new cluster's backup nor an entry without her account undoes an expiry", () => {
+  const wallMs = Date.parse('2027-06-01');
+  const state = (expires: string, account?: string) => ({
+    settings: {
+      users: { version: 1, settings: { users: [{ name: 'bob', uid: 20_000, expires }] } },
+      access: {
+        version: 1,
+        settings: { entries: [{ who: 'bob@example.com', role: 'administrator', account }] },
+      },
+    },
+  });
+  const expired = state('2027-05-01', 'bob');
+  const restore = { before: { settings: {} }, after: state('2028-01-01', 'bob'), later: expired, wallMs };
+  assert.deepEqual(reinstatementsBy(restore, []), [{ name: 'bob', rights: ['the expired account'] }]);
+  const file = { before: expired, after: state('2027-05-01'), wallMs };
+  assert.deepEqual(reinstatementsBy(file, []), [
+    { name: 'bob', rights: ['the role administrator of bob@example.com'] },
+  ]);
+  assert.deepEqual(reinstatementsBy(file, ['bob']), []);
 });
 
 test('"user add" names the user, but not the keys and rights that she had', async () => {
