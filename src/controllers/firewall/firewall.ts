@@ -122,24 +122,26 @@ class FirewallRole implements RoleGroup {
     } as const;
     const ofStorage = policy.storage ? storageListeners : [];
     try {
+      await this.#table.save(host, script);
       if (policy.storage) await keepStorage(host, policy.storage);
       if (servesData && policy.device) await startForwarding(host, policy.device);
       const ports = [...ofAgent, ...ofServices]
         .filter(({ from }) => from === 'tailnet')
         .map(({ number }) => number);
+      // ufw refuses these where IPv6 is off.
+      const isSpareIpv6 = (ip: string) => !isIpv4(ip) && policy.otherAddresses.includes(ip);
       await keepUfw(
         host,
         rulesFor({
           ...policy,
           hasKubernetes: canRun(own, 'k3s'),
-          members: policy.members.filter(ip => !host.interfaceWith(ip)),
+          members: policy.members.filter(ip => !host.interfaceWith(ip) && !isSpareIpv6(ip)),
           ports: [...ports, ...(canRun(own, 'slurm') ? [`${sharedPorts.first}:${sharedPorts.last}`] : [])],
         }),
       );
       // An agent that was started from a shell could not start there again if its own ports were reserved.
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
       await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices, ...ofStorage]);
-      await this.#table.save(host, script);
       await this.#tailscaled.distrust(host);
       return [ready];
     } catch (error) {
