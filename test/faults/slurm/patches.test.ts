@@ -138,10 +138,10 @@ step('srun closes a connection on which too long a message is announced', async 
 step("a stranger's connection with an absurd length does not end an srun", async () => {
   const { srun, echo, job } = await startEcho('greeted');
   const [{ port } = {}] = await connectionsOf(login, srun);
-  // cat ends when srun has closed the connection.
+  // Of those without the step's key, only root gets past the firewall. cat ends when srun has closed the connection.
   await exec(
     login,
-    `runuser -u nobody -- bash -c 'exec 3<>/dev/tcp/${login.ip}/${port}; printf "\\xff\\xff\\xff\\xff" >&3; cat <&3'`,
+    `bash -c 'exec 3<>/dev/tcp/${login.ip}/${port}; printf "\\xff\\xff\\xff\\xff" >&3; cat <&3'`,
   );
   await echo('unharmed');
   await exec(login, `scancel ${job}`);
