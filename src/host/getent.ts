@@ -69,3 +69,13 @@ export async function accountsOn(host: Host, keys: readonly string[]): Promise<r
   });
   return (await Promise.all(found)).flat();
 }
+
+/** Whether the machine asks a directory service for people. `systemd` serves only the accounts of services and containers (nss-systemd(8)). */
+export async function hasDirectory(host: Host): Promise<boolean> {
+  const [, sources = ''] = /^passwd:([^#\n]*)/m.exec(await textOrEmpty(host, '/etc/nsswitch.conf')) ?? [];
+  return sources.split(/\s+/).some(each => /^\w+$/.test(each) && !['files', 'systemd'].includes(each));
+}
+
+/** @param name an account that exists */
+export const isInDirectory = async (host: Host, name: string): Promise<boolean> =>
+  (await hasDirectory(host)) && !(await localEntries(host, 'passwd')).some(([local]) => local === name);

@@ -20,12 +20,10 @@ export const detailLengthMax = 300;
 export const accessEntriesMax = 500;
 /** The IDs for containers and pods. They are above those that SSSD and FreeIPA give to people, and below systemd's (systemd.io/UIDS-GIDS). */
 export const containerIds = { first: 0x7800_0000, count: 0x7ffe_0000 - 0x7800_0000 } as const;
-/** Whether no person may have the ID. Debian gives those from 60000 to the accounts of packages, such as 64030 to slurm, and systemd to services. */
-export function isSystemId(value: number): boolean {
-  const isOfServices = value >= 60_000 && value <= 65_535;
-  const isOfContainers = value >= containerIds.first && value < containerIds.first + containerIds.count;
-  return isOfServices || isOfContainers;
-}
+/** No person may have these IDs. Debian gives those from 60000 to the accounts of packages, such as 64030 to slurm, and systemd to services. */
+export const systemIds = [{ first: 60_000, count: 65_536 - 60_000 }, containerIds] as const;
+export const isSystemId = (value: number): boolean =>
+  systemIds.some(({ first, count }) => value >= first && value < first + count);
 /** Default number of voters. A cluster with fewer than three nodes has a single voter. */
 export const votersWanted = 3;
 /** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so there is no need to keep older requests. */

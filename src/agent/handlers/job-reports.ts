@@ -1,6 +1,7 @@
 // Handles the requests that list and explain jobs.
 import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
 import type { JobPorts } from '../../api/gen/clusteros/v1/JobPorts.ts';
+import { isInDirectory } from '../../host/getent.ts';
 import { partitionsOf, timeLimitsOf } from '../../integrations/slurm/config/partitions.ts';
 import { hasLostJobs } from '../../integrations/slurm/controller/stranded-jobs.ts';
 import { service } from '../../integrations/slurm/names.ts';
@@ -141,7 +142,9 @@ async function portsOf(admin: AdminContext, job: JobFacts, clientIp: string): Pr
   const answers = (await Promise.allSettled(asked)).flatMap(each =>
     each.status === 'fulfilled' ? [each.value] : [],
   );
-  return portsFrom(job, answers, clientOf(admin, job.user, clientIp));
+  const client = clientOf(admin, job.user, clientIp);
+  const hasPrivatePorts = client.hasPrivatePorts || (await isInDirectory(admin.host, job.user));
+  return portsFrom(job, answers, { ...client, hasPrivatePorts });
 }
 
 /** SLURM lists a job as running until its machine has been silent for `keepJobsMinutes`. */

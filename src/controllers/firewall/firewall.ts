@@ -29,6 +29,7 @@ import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { directoryOn } from './directory.ts';
 import { forwardsOnlyForUs, startForwarding, stopForwarding } from './forwarding.ts';
 import { otherAddressesMax } from './limits.ts';
 import { portOwners, sendsNoNumbers } from './owners.ts';
@@ -122,7 +123,6 @@ class FirewallRole implements RoleGroup {
     } as const;
     const ofStorage = policy.storage ? storageListeners : [];
     try {
-      await this.#table.save(host, script);
       if (policy.storage) await keepStorage(host, policy.storage);
       if (servesData && policy.device) await startForwarding(host, policy.device);
       const ports = [...ofAgent, ...ofServices]
@@ -143,6 +143,7 @@ class FirewallRole implements RoleGroup {
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
       await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices, ...ofStorage]);
       await this.#tailscaled.distrust(host);
+      await this.#table.save(host, script);
       return [ready];
     } catch (error) {
       return [
@@ -163,6 +164,8 @@ class FirewallRole implements RoleGroup {
     const otherAddresses = view.nodes.flatMap(publishedAddresses);
     const older = view.nodes.filter(sendsNoNumbers);
     const users = userSettingsIn(view);
+    const grants = await localGrants(host);
+    const devices = await this.#tailscaled.linkedDevices(view);
     return {
       device: this.#device,
       hasTailnet,
@@ -175,7 +178,8 @@ class FirewallRole implements RoleGroup {
       daemonIds: [0, Number(this.#slurmId ?? 0)],
       userIds: users.users.map(({ uid }) => uid),
       privatePorts: {
-        owners: portOwners(users, await localGrants(host), await this.#tailscaled.linkedDevices(view)),
+        owners: portOwners(users, grants, devices),
+        directory: await directoryOn(host, grants, devices),
         olderMembers: [
           ...(await Promise.all(older.map(addressesOf))).flat(),
           ...older.flatMap(publishedAddresses),

@@ -1,6 +1,5 @@
 // Finds the people from a directory service, such as LDAP, who have no shared home yet.
-import { textOrEmpty } from '../../host/file-text.ts';
-import { entriesOf, localEntries } from '../../host/getent.ts';
+import { entriesOf, hasDirectory, localEntries } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { entriesAt } from '../../host/owners.ts';
@@ -13,12 +12,6 @@ import { settingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 
 type People = NonNullable<StatusOfKind<'mount'>['homesWanted']>;
-
-/** `systemd` serves only the accounts of services and containers (nss-systemd(8)). */
-async function hasDirectory(host: Host): Promise<boolean> {
-  const [, sources = ''] = /^passwd:([^#\n]*)/m.exec(await textOrEmpty(host, '/etc/nsswitch.conf')) ?? [];
-  return sources.split(/\s+/).some(each => /^\w+$/.test(each) && !['files', 'systemd'].includes(each));
-}
 
 /** The UIDs with a session (systemd-logind(8)); empty without a directory service. */
 export const visitorsOn = async (host: Host): Promise<readonly string[]> =>

@@ -29,8 +29,17 @@ export interface PortOwner {
   readonly devices: readonly string[];
 }
 
+/** The people of a directory service, such as LDAP. They cannot be listed, so the number of each is the low bits of her UID. */
+export interface Directory {
+  /** The IDs that are not theirs, because the machine or the cluster has given them out. */
+  readonly otherIds: readonly IdRange[];
+  readonly devices: readonly { readonly uid: number; readonly ip: string }[];
+}
+
 export interface PrivatePorts {
   readonly owners: readonly PortOwner[];
+  /** Undefined if this machine asks no directory service. */
+  readonly directory?: Directory | undefined;
   /** The addresses of the members whose agent is too old to send numbers. */
   readonly olderMembers: readonly string[];
   /** Whether one of them is running. It has not published its IPv6 addresses. */
@@ -42,10 +51,19 @@ export interface PrivatePorts {
 type Policy = Surroundings & { readonly privatePorts: PrivatePorts; readonly daemonIds: readonly number[] };
 
 /** Members of all releases must agree on these. They avoid the small marks that people give their uplinks. */
-const numbers = { unknown: 0x1000, root: 0x1001, stranger: 0x1002, refused: 0x1003, firstUser: 0x1010 };
+const numbers = {
+  unknown: 0x1000,
+  root: 0x1001,
+  stranger: 0x1002,
+  refused: 0x1003,
+  firstUser: 0x1010,
+  directory: 0x8000,
+};
 const numberOf = ({ index }: PortOwner) => numbers.firstUser + index;
-/** Our bits of the connection's mark. kube-proxy uses the next two bits in marks, and Tailscale and Calico those above. */
-const bits = 0x3fff;
+/** Our bits of the connection's mark. Tailscale and Calico use those above. */
+const bits = 0xffff;
+/** nft cannot compare two fields of a packet, so the number of somebody in a directory is copied and compared bit by bit. */
+const uidBits = Array.from({ length: 15 }, (_, at) => 2 ** at);
 
 const hex = (number: number) => `0x${number.toString(16)}`;
 const send = (number: number) => `tcp urgptr set ${hex(number)}`;
@@ -54,6 +72,10 @@ const mark = (number: number) => `ct mark set ct mark & ${hex(0xffff_ffff - bits
 const hasMark = (number: number) => `ct direction reply ct mark & ${hex(bits)} == ${hex(number)}`;
 const idsText = ({ first, count }: IdRange) => (count === 1 ? `${first}` : `${first}-${first + count - 1}`);
 const ownedBy = ({ ids }: PortOwner) => ids.map(each => `meta skuid ${idsText(each)}`);
+
+/** Matches the packets of anybody in the directory. */
+const inDirectory = (directory: Directory | undefined): readonly string[] =>
+  oneOf('meta skuid !=', directory?.otherIds.map(idsText) ?? []);
 
 /** The input chain jumps to `mark_client` with each SYN, and the output chain to `check_listener` with each SYN-ACK. */
 export function privatePortChains(policy: Policy): readonly Chain[] {
@@ -67,11 +89,28 @@ export function privatePortChains(policy: Policy): readonly Chain[] {
       toMembers.map(match => `${request} ${match} goto number_client`),
     ],
     ['number_client', undefined, clientRules(policy)],
+    [
+      'number_person',
+      undefined,
+      [
+        send(numbers.directory),
+        ...uidBits.map(bit => `meta skuid & ${bit} != 0 tcp urgptr set tcp urgptr | ${bit}`),
+      ],
+    ],
     ['forwarded', 'filter hook forward priority filter', [`${request} goto number_forwarded`]],
     ['number_forwarded', undefined, forwardedRules(policy, members)],
     ['mark_client', undefined, originRules(policy)],
     ['mark_by_number', undefined, numberRules(policy.privatePorts)],
+    [
+      'mark_person',
+      undefined,
+      [
+        mark(numbers.directory),
+        ...uidBits.map(bit => `tcp urgptr & ${bit} != 0 ct mark set ct mark | ${bit}`),
+      ],
+    ],
     ['check_listener', undefined, listenerRules(policy)],
+    ['check_person', undefined, personRules],
     ['refuse', undefined, refusalRules],
   ];
 }
@@ -83,6 +122,7 @@ function clientRules({ daemonIds, privatePorts }: Policy): readonly string[] {
     ...privatePorts.owners.flatMap(owner =>
       ownedBy(owner).map(match => `${match} ${send(numberOf(owner))} return`),
     ),
+    ...inDirectory(privatePorts.directory).map(match => `${match} goto number_person`),
     `meta skuid >= 0 ${send(numbers.stranger)} return`,
     // Without an owner, it is the kernel's, or a user's SMC socket (RFC 7609, section 3.1).
     `tcp option 254 exists ${send(numbers.stranger)} return`,
@@ -122,12 +162,16 @@ function originRules(policy: Policy): readonly string[] {
     ...markAs(numbers.root, addressIn(trustedNetworks, 'in')),
     ...markAs(numbers.root, privatePorts.isUpgrading ? ipv6OfOlder : []),
     ...privatePorts.owners.flatMap(owner => markAs(numberOf(owner), inCluster(policy, owner.devices, 'in'))),
+    ...(privatePorts.directory?.devices ?? []).flatMap(({ uid, ip }) =>
+      markAs(numbers.directory + (uid % numbers.directory), inCluster(policy, [ip], 'in')),
+    ),
   ];
 }
 
 function numberRules({ owners, olderMembers }: PrivatePorts): readonly string[] {
   return [
     ...[numbers.root, ...owners.map(numberOf)].map(each => `tcp urgptr ${hex(each)} ${mark(each)} return`),
+    `tcp urgptr >= ${hex(numbers.directory)} goto mark_person`,
     `tcp urgptr != 0 ${mark(numbers.stranger)} return`,
     // Jobs that span such a member must keep running during the upgrade.
     ...addressIn(olderMembers, 'in').map(match => `${match} ${mark(numbers.root)} return`),
@@ -137,8 +181,8 @@ function numberRules({ owners, olderMembers }: PrivatePorts): readonly string[] 
 
 /** Accepts or refuses the answer of a user's listener. Returns for any other listener. */
 function listenerRules(policy: Policy): readonly string[] {
-  const { owners, sharedWith } = policy.privatePorts;
-  if (owners.length === 0) return [];
+  const { owners, directory, sharedWith } = policy.privatePorts;
+  if (owners.length === 0 && !directory) return [];
   const lab = [
     ...insiders(policy, 'out'),
     ...addressIn(policy.otherAddresses, 'out'),
@@ -153,6 +197,7 @@ function listenerRules(policy: Policy): readonly string[] {
         `${match} goto refuse`,
       ]),
     ),
+    ...inDirectory(directory).map(match => `${match} goto check_person`),
     'meta skuid >= 0 return',
     // An answer without an owner comes from a server in the kernel, such as a lab's own NFS server. Or it has a SYN cookie, which anybody
     // can cause by filling a listener's backlog. The client asks again after a second.
@@ -161,6 +206,15 @@ function listenerRules(policy: Policy): readonly string[] {
     'drop',
   ];
 }
+
+const personRules = [
+  ...uidBits.flatMap(bit => [
+    `meta skuid & ${bit} == 0 ct mark & ${bit} != 0 goto refuse`,
+    `meta skuid & ${bit} != 0 ct mark & ${bit} == 0 goto refuse`,
+  ]),
+  `ct direction reply ct mark & ${hex(numbers.directory)} != 0 accept`,
+  'goto refuse',
+];
 
 /** `reject` answers the sender of a packet, which here is the listener. So the SYN-ACK itself becomes the client's reset. */
 const refusalRules = [

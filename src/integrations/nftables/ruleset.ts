@@ -73,7 +73,11 @@ function inputRules(policy: Policy): readonly string[] {
         .filter(each => each.protocol === protocol && from.includes(each.from))
         .map(({ number }) => number),
     );
-  const devices = policy.privatePorts.owners.flatMap(owner => owner.devices);
+  const { owners, directory } = policy.privatePorts;
+  const devices = [
+    ...owners.flatMap(owner => owner.devices),
+    ...(directory?.devices ?? []).map(({ ip }) => ip),
+  ];
   return [
     `${request} jump mark_client`,
     ...insiders(policy, 'in').map(match => `${match} accept`),

@@ -1,6 +1,7 @@
 // The rules for private ports on a real kernel, without agents. The journey "attacks" shows them in a cluster.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { directoryOn } from '../../../src/controllers/firewall/directory.ts';
 import { portOwners } from '../../../src/controllers/firewall/owners.ts';
 import { type Policy, rulesetText } from '../../../src/integrations/nftables/ruleset.ts';
 import { usersMax } from '../../../src/model/limits.ts';
@@ -13,6 +14,7 @@ import { journey } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { Lab } from '../../harness/lab/lab.ts';
 import { waitFor } from '../../harness/wait-for.ts';
+import { MemoryHost } from '../../unit/host/memory-host.ts';
 
 const step = journey();
 let lab: Lab;
@@ -129,6 +131,27 @@ step('on a tailnet, her own device gets in, and other devices reach only what sh
   assert.equal(await tryAs(root, laptop, a.ip, ['7010', '40010', '40011']), 'refused refused silent');
   for (const uid of [root, ada]) assert.equal(await tryAs(uid, stranger, a.ip), onlyShared);
   for (const address of lanOfStranger) assert.equal(await tryAs(root, stranger, address), none);
+});
+
+step('the people of a directory service have private ports too', async () => {
+  const [dave, erin] = [0x5000_5555, 0x5000_1555];
+  const host = new MemoryHost();
+  host.put('/etc/nsswitch.conf', 'passwd: files ldap\n');
+  host.put('/etc/passwd', `root:x:0:0::/root:/bin/sh\nowner:x:${local}:${local}::/home/owner:/bin/sh\n`);
+  host.programs.set('getent', () => ({ stdout: `dave:x:${dave}:${dave}::/:/bin/sh\n` }));
+  const grants = [100_000, 150_000].map(first => ({ owner: 'owner', first, count: 65_536 }));
+  await load({}, { directory: await directoryOn(host, grants, [{ account: 'dave', ip: stranger.ip }]) });
+  await listen(dave, '7040', '40040', '24040');
+  const ports = ['7040', '40040', '24040'];
+  for (const from of [a, b]) {
+    for (const uid of [dave, root]) assert.equal(await tryAs(uid, from, a.ip, ports), all);
+    for (const uid of [erin, dave + 2, dave - 1, ada, local])
+      assert.equal(await tryAs(uid, from, a.ip, ports), onlyShared);
+  }
+  assert.equal(await tryAs(root, stranger, a.ip, ports), all, 'his own device');
+  assert.equal(await tryAs(root, laptop, a.ip, ports), onlyShared);
+  // ada's, a service's, and that of the machine's own account.
+  assert.equal(await tryAs(dave, b, a.ip, [fixed, '7003', '7004']), 'refused open open');
 });
 
 step('without a tailnet, other computers are refused until their network is allowed', async () => {
@@ -259,8 +282,8 @@ step('other computers do not learn her number, and the other bits of a mark stay
   await exec(
     a,
     `nft 'table inet seen {
-  chain in { type filter hook prerouting priority 0; ct state new ct mark set 0xffffc000; }
-  chain out { type filter hook postrouting priority 0; tcp flags == syn | ack ct mark & 0xffffc000 == 0xffffc000 counter; }
+  chain in { type filter hook prerouting priority 0; ct state new ct mark set 0xffff0000; }
+  chain out { type filter hook postrouting priority 0; tcp flags == syn | ack ct mark & 0xffff0000 == 0xffff0000 counter; }
 }'`,
   );
   assert.equal(await tryAs(ada, b, a.ip, [fixed]), 'open');
