@@ -206,6 +206,17 @@ done`,
   }
 });
 
+step("Docker's published ports stay open, whoever runs the program in the container", async () => {
+  const server = await a.spawn(['ip', 'netns', 'exec', 'docker0', ...as(ada, sockets('listen', '8000'))]);
+  await waitFor(() => server.stdout.length > 0, { what: 'the container' });
+  await exec(
+    a,
+    `nft 'table ip nat { chain in { type nat hook prerouting priority dstnat; tcp dport { 8080, 40080 } dnat to 10.17.0.2:8000; }; }'`,
+  );
+  for (const from of [b, stranger])
+    assert.equal(await tryAs(bob, from, a.ip, ['8080', '40080']), 'open open');
+});
+
 step(
   'a member with an older agent is trusted, and one that has lost its table must wait for it',
   async () => {
