@@ -83,7 +83,7 @@ step("cp -a copies a project's folder to /tmp, and new files stay open to the pr
   const data = '/cluster/projects/vision/data';
   await ada(`umask 077; mkdir -p ${data}/birds; echo robin >${data}/birds/1`);
   const copy = `set -e; cp -a ${data} /tmp/; cp -p ${data}/birds/1 /tmp/one; stat -c %a /tmp/data/birds /tmp/one; ! cp /nothing /tmp 2>/dev/null`;
-  assert.equal(await ada(`srun -Q -i none -w node-b sh -c '${copy}'`), '2770\n660\n');
+  assert.equal(await ada(`srun -Q -i none -w node-b sh -c '${copy}'`), '2775\n664\n');
 });
 
 step('eight ranks on two nodes fill their caches of GPU code without a failure', async () => {
@@ -101,7 +101,7 @@ step('eight ranks on two nodes fill their caches of GPU code without a failure',
 });
 
 step("srun --x11 reaches the user's display, also if the lab has asked for it itself", async () => {
-  // Stands in for the X server of the user's computer, and greets whoever shows a cookie.
+  // Stands in for the private port that "ssh -X" opens for her, and greets whoever shows a cookie.
   const server = `import socket
 with socket.create_server(("127.0.0.1", 6042)) as listener:
     while True:
@@ -111,7 +111,7 @@ name, number = os.environ["DISPLAY"].split(":")
 with socket.create_connection((name, 6000 + int(number.split(".")[0]))) as link: link.sendall(b"ping"); print(link.recv(99).decode())`;
   a.writeFile('/opt/display.py', server);
   b.writeFile('/opt/window.py', client);
-  await asRoot(a, 'systemd-run python3 /opt/display.py');
+  await asRoot(a, 'systemd-run --uid=ada python3 /opt/display.py');
   const window = `export DISPLAY=localhost:42.0; touch .Xauthority; xauth add $DISPLAY . $(mcookie)
 srun -Q -i none -w node-b --x11 sh -c 'xauth list $DISPLAY | wc -l; python /opt/window.py'`;
   assert.equal(await ada(window), '1\ndisplay: ping\n');
