@@ -142,8 +142,8 @@ class FirewallRole implements RoleGroup {
       // An agent that was started from a shell could not start there again if its own ports were reserved.
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
       await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices, ...ofStorage]);
-      await this.#tailscaled.distrust(host);
       await this.#table.save(host, script);
+      await this.#tailscaled.distrust(host);
       return [ready];
     } catch (error) {
       return [
