@@ -19,6 +19,8 @@ export interface Process {
   readonly slice: string;
   /** The system's unit. Only root can name one. */
   readonly unit: string;
+  /** Whether it has another PID namespace than the machine. */
+  readonly isContained: boolean;
 }
 
 /** How long her programs have to save their work. */
@@ -32,30 +34,38 @@ const sliceOf = (uid: number) => `user-${uid}.slice`;
 
 /** Lists the processes that have not exited. @throws ServiceError */
 export async function processesOn(host: Host): Promise<readonly Process[]> {
-  const text = await runChecked(host, 'ps', ['-eww', '--no-headers', '-o', 'stat,pid,ruid,slice:128,unit'], {
-    timeoutMs: commandTimeoutMs,
-    outputMax: listBytesMax,
-  });
-  const lines = text.matchAll(/^[^Z\s]\S* +(\d+) +(\d+) +(\S+) +(\S+)/gm);
-  return [...lines].map(([, pid, uid, slice = '', unit = '']) => ({
+  const text = await runChecked(
+    host,
+    'ps',
+    ['-eww', '--no-headers', '-o', 'stat,pid,ruid,slice:128,unit:256,pidns'],
+    {
+      timeoutMs: commandTimeoutMs,
+      outputMax: listBytesMax,
+    },
+  );
+  const lines = [...text.matchAll(/^[^Z\s]\S* +(\d+) +(\d+) +(\S+) +(\S+)(?: +(\d+))?/gm)];
+  const [, , , , , ownNamespace] = lines.find(([, pid]) => pid === '1') ?? [];
+  return lines.map(([, pid, uid, slice = '', unit = '', namespace]) => ({
     pid: Number(pid),
     uid: Number(uid),
     slice,
     unit,
+    isContained: namespace !== undefined && namespace !== ownNamespace,
   }));
 }
 
-/**
- * The units that start programs for people. Her jobs and our tasks have others. So do containers and pods, in which a UID such as 1000
- * means somebody else.
- */
+/** The units that start programs for people. */
 const loginUnits = /^(session-.*\.scope|(cron|atd|sshd?|(serial-)?getty|tailscaled)(@.*)?\.service)$/;
+
+/** Jobs and our tasks have a scope or a unit of ours. In a container, a UID such as 1000 means somebody else. */
+const isPlainService = ({ unit, isContained }: Process) =>
+  unit.endsWith('.service') && !unit.startsWith('clusteros-') && !isContained;
 
 /** Her slice also has what she has started with sudo. The rest comes from cron, at, or a login without pam_systemd. */
 export const isOwnedBy = ({ uid, range }: Person, process: Process): boolean =>
   process.slice === sliceOf(uid) ||
   ((process.uid === uid || (range !== undefined && covers(range, process.uid))) &&
-    loginUnits.test(process.unit));
+    (loginUnits.test(process.unit) || isPlainService(process)));
 
 /** Ends her logins, her user services, and all that they, cron or at have started. @throws Error if some of it still runs */
 export async function endSessions(host: Host, person: Person): Promise<void> {

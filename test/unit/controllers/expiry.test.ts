@@ -27,6 +27,7 @@ const hers = {
   login: '20000 user-20000.slice session-4.scope',
   sudo: '0 user-20000.slice session-4.scope',
   su: '20000 user-0.slice session-1.scope',
+  service: '20000 system.slice jupyter.service',
   cron: '20000 system.slice cron.service',
   container: `${rangeOf([20_000], 20_000)?.first} system.slice atd.service`,
 };
@@ -35,7 +36,7 @@ const others = {
   unconfinedJob: '20000 clusteros.slice clusteros-slurmd-1234.service',
   restore: '20000 system.slice clusteros-task-restore.service',
   dockerImage: '20000 system.slice docker-4f2a.scope',
-  podmanService: '20000 system.slice grafana.service',
+  podmanService: '20000 system.slice grafana.service 4026532999',
   pod: '20000 - -',
   cronItself: '0 system.slice cron.service',
   colleague: '20001 user-20001.slice session-5.scope',
