@@ -44,7 +44,7 @@ export async function processesOn(host: Host): Promise<readonly Process[]> {
     },
   );
   const lines = [...text.matchAll(/^[^Z\s]\S* +(\d+) +(\d+) +(\S+) +(\S+)(?: +(\d+))?/gm)];
-  const [, , , , , ownNamespace] = lines.find(([, pid]) => pid === '1') ?? [];
+  const [, , , , , ownNamespace] = lines.find(([, pid]) => Number(pid) === process.pid) ?? [];
   return lines.map(([, pid, uid, slice = '', unit = '', namespace]) => ({
     pid: Number(pid),
     uid: Number(uid),
