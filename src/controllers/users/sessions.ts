@@ -113,6 +113,8 @@ export async function stopSchedules(host: Host, name: string, uid: number): Prom
       await host.ensureFolder(keptFolder, { mode: 0o700 });
       await runChecked(host, 'mv', [
         '--no-target-directory',
+        // She may have been removed before, and that copy is the only one.
+        '--backup=numbered',
         '--',
         path,
         `${keptFolder}/${uid}-${basename(path)}`,
