@@ -1,4 +1,5 @@
 // Limits and timeouts for leader election and the cluster state, with the rationale for each.
+import { longWaitMs } from '../model/time-scale.ts';
 
 /** Leader heartbeat interval. The minimum election timeout spans three heartbeats, so two can be missed without triggering an election. A shorter interval would noticeably increase an idle voter's CPU usage. */
 export const heartbeatMs = 300;
@@ -63,9 +64,9 @@ export const discoveryWindowMs = 3000;
 /** How long a new node waits before creating a cluster if it has peer addresses but cannot reach any of them. The peers may still be booting. */
 export const aloneMaxMs = 10_000;
 /** How long a voter must be unresponsive or degraded before a learner replaces it. A server can need five minutes to reboot, and a rebooting voter should not be replaced. */
-export const replaceVoterAfterMs = 360_000;
+export const replaceVoterAfterMs = longWaitMs(360_000);
 /** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must stay healthy during the delay. */
-export const spreadVotersAfterMs = 300_000;
+export const spreadVotersAfterMs = longWaitMs(300_000);
 /** How long a node must have been healthy to be considered stable. The leader prefers stable nodes as voters. */
 export const steadyAfterMs = 30_000;
 /** Maximum number of learners, which receive the log so that they can replace a voter. All other nodes fetch committed entries from their neighbours. */

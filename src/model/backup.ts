@@ -1,10 +1,12 @@
 // Settings for the `backup` service, and who makes the backup when. Pure.
+
 import { z } from 'zod';
 import { isHere } from './drains.ts';
 import { storageInUse, storageMembers } from './home.ts';
 import { settingsError } from './schema.ts';
 import { sectionReader } from './section.ts';
 import { isLaptop } from './tags.ts';
+import { longWaitMs } from './time-scale.ts';
 import { type ClusterView, secretText, type ViewNode } from './view.ts';
 
 export const service = 'backup';
@@ -116,7 +118,7 @@ export const ownClusters = (view: ClusterView): readonly string[] => [
 ];
 
 /** How long the member that makes the backups may be unreachable. A network gap must not start a second backup on another member. */
-export const runnerAwayMs = 120_000;
+export const runnerAwayMs = longWaitMs(120_000);
 
 /** The member that reaches the repository now; undefined if it is offline. */
 export function runnerIn(view: ClusterView): ViewNode | undefined {

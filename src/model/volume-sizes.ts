@@ -1,4 +1,5 @@
 // How large the volume of the shared folders should be, and how long a copy of it takes. Pure.
+import { longWaitMs } from './time-scale.ts';
 
 export interface Fill {
   readonly sizeGib: number;
@@ -35,7 +36,7 @@ export function resyncMs(sizeGib: number, missingGib: number, link: 'wired' | 'w
 }
 
 /** No standby is replaced sooner. A reboot takes less. */
-export const replacedAfterMs = 600_000;
+export const replacedAfterMs = longWaitMs(600_000);
 /** A machine that was drained or shut down is expected back the next day. */
 const plannedAbsenceMs = 24 * 3_600_000;
 const patienceMsMax = 7 * 24 * 3_600_000;

@@ -1,8 +1,10 @@
 // Decides which problem explains which, and which have lasted long enough to be an alarm. Reads no clock.
+
 import { catalogue, type ProblemCode } from '../../model/problems/catalogue.ts';
 import { planned } from '../../model/problems/causes.ts';
 import type { Finding, Observed } from '../../model/problems/finding.ts';
 import { subjectOf } from '../../model/problems/words.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 
 const isSameRole = (a: Observed, b: Observed) =>
   a.member === b.member && a.service === b.service && a.role === b.role;
@@ -58,7 +60,7 @@ function severityOf({ code }: Observed): Finding['severity'] {
 }
 
 /** A problem that returns within this time has not ended. Longer than a daemon runs between two of its crashes. */
-const forgottenAfterMs = 300_000;
+const forgottenAfterMs = longWaitMs(300_000);
 
 interface Onset {
   readonly place: string;
@@ -106,7 +108,7 @@ export class Onsets {
   #rootFinding(problem: Observed, nowMs: number): Finding {
     const { afterMs = 0 } = catalogue[problem.code];
     const onset = this.#onsets.get(identityOf(problem));
-    const isRecent = onset !== undefined && nowMs - onset.sinceMs < afterMs;
+    const isRecent = onset !== undefined && nowMs - onset.sinceMs < longWaitMs(afterMs);
     return { ...problem, severity: isRecent ? 'progress' : severityOf(problem), cause: undefined };
   }
 }

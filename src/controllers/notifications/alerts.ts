@@ -1,4 +1,5 @@
 // Decides when the health of the cluster is worth a message. Pure.
+
 import { catalogue, type ProblemCode } from '../../model/problems/catalogue.ts';
 import { away } from '../../model/problems/causes.ts';
 import { type Finding, isAlarm } from '../../model/problems/finding.ts';
@@ -11,13 +12,14 @@ import {
   textsOf,
 } from '../../model/problems/words.ts';
 import { someOf } from '../../model/text.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 
 /** An alarm must last this long, and be gone for as long. Most problems repair themselves sooner. */
-const lastingMs = 60_000;
+const lastingMs = longWaitMs(60_000);
 /** A message waits at most this long for a failover, whose outcome belongs into it. */
-const failoverWaitMs = 180_000;
+const failoverWaitMs = longWaitMs(180_000);
 /** The end of the last problem waits at most this long for the cluster to become healthy. */
-const settleWaitMs = 600_000;
+const settleWaitMs = longWaitMs(600_000);
 /** Further members with a problem in the same check are only named. */
 const textsMax = 5;
 /** Enough to recognise a problem when it is resolved. */
