@@ -11,6 +11,9 @@ import { testUnless } from './test-unless.ts';
 const stepTimeoutMs = 1_500_000;
 const labs: Lab[] = [];
 
+export const missingForClusters = () =>
+  missingForSystemd() ?? missingForPackage() ?? missingFor({ 'mkfs.ext4': 'e2fsprogs', python3: 'python3' });
+
 /**
  * Returns a function that declares the next step of a journey. The steps after a failed one are skipped.
  * @param lacking why this journey cannot run on this computer. `make test-e2e` then fails
@@ -20,11 +23,7 @@ export function journey(
   lacking?: string,
   timeoutMs = stepTimeoutMs,
 ): (title: string, run: (t: TestContext) => Promise<void>) => void {
-  const missing =
-    missingForSystemd() ??
-    missingForPackage() ??
-    missingFor({ 'mkfs.ext4': 'e2fsprogs', python3: 'python3' }) ??
-    lacking;
+  const missing = missingForClusters() ?? lacking;
   const test = testUnless(missing, timeoutMs);
   if (missing !== undefined) {
     test(`journey ${basename(process.argv[1] ?? '', '.test.ts')}`, () => {});

@@ -25,13 +25,15 @@ export function testUnless(missing: string | undefined, timeoutMs?: number) {
   };
 }
 
+export class TimeoutError extends Error {}
+
 /** Node's own timeout would not say what the test was waiting for, and CI keeps only the error. */
-async function within(timeoutMs: number | undefined, work: Promise<void>): Promise<void> {
+export async function within<Result>(timeoutMs: number | undefined, work: Promise<Result>): Promise<Result> {
   if (timeoutMs === undefined) return await work;
   const { promise: late, reject } = Promise.withResolvers<never>();
   using _timer = setTimeout(
-    () => reject(new Error([`timed out after ${timeoutMs} ms`, ...commandsInProgress()].join('\n'))),
+    () => reject(new TimeoutError([`timed out after ${timeoutMs} ms`, ...commandsInProgress()].join('\n'))),
     timeoutMs,
   );
-  await Promise.race([work, late]);
+  return await Promise.race([work, late]);
 }

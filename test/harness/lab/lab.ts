@@ -155,6 +155,7 @@ export class Lab {
   /** Cuts the power of a host. Its processes are killed without closing their connections, and its disk is kept. */
   async powerOff(name: string): Promise<void> {
     const host = this.host(name);
+    if (!this.#network.has(host.port)) return;
     await this.#network.unplug(host.port);
     await host.kill();
     await this.#network.remove(host.port);

@@ -116,6 +116,10 @@ export class Network {
   }
 
   /** Deletes the namespace of a host whose processes have ended. This also removes connections that the kernel still maintains. */
+  has(port: Port): boolean {
+    return this.#powered.has(port);
+  }
+
   async remove(port: Port): Promise<void> {
     this.#powered.delete(port);
     await this.#ip(this.#switch, [`link delete p-${port.letter}`]);
