@@ -6,7 +6,7 @@ import { after } from 'node:test';
 import { covers, podIds } from '../../src/model/subordinate-ids.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { bareLab, startCluster } from '../harness/cluster/start.ts';
-import { Guide, shellOn } from '../harness/guide.ts';
+import { followDocs, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import { imageArchive } from '../harness/k3s/images.ts';
 import { missingRealK3s, publishK3s, publishRealK3s } from '../harness/k3s/package.ts';
@@ -16,7 +16,6 @@ import type { Host } from '../harness/lab/host.ts';
 import { missingForFleet, Site } from '../harness/release/site.ts';
 
 const step = journey(missingForFleet() ?? missingForKernel() ?? missingRealK3s());
-const guide = new Guide('e2e/3-kubernetes.test.ts');
 let site: Site;
 let a: Host;
 let d: Host;
@@ -46,8 +45,7 @@ step('one command joins the present members to Kubernetes', async () => {
   await site.serve(a);
   for (const host of members) site.useAsMirror(host);
   await prepare(d);
-  await guide.follow('clusterctl k3s enable', shellOn(a, '/root'));
-  guide.assertFinished();
+  await followDocs('clusterctl k3s enable', shellOn(a, '/root'));
   await waitForHealthy(a);
   assert.deepEqual(await nodes(), servers);
 });

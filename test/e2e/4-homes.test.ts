@@ -5,7 +5,7 @@ import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { fillHome, homeListing } from '../harness/cluster/people.ts';
 import { boot, copiesOn, newDisk, SyncedWriter } from '../harness/cluster/replicated.ts';
 import { initLine, startCluster, storageMachines } from '../harness/cluster/start.ts';
-import { Guide, shellOn } from '../harness/guide.ts';
+import { followDocs, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import { missingForKernel } from '../harness/kernel/build.ts';
 import type { Host } from '../harness/lab/host.ts';
@@ -13,7 +13,6 @@ import type { Lab } from '../harness/lab/lab.ts';
 import { waitFor } from '../harness/wait-for.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('e2e/4-homes.test.ts');
 let lab: Lab;
 let a: Host;
 let b: Host;
@@ -169,7 +168,7 @@ step('the server is drained and rebooted under a writing job, which sees no erro
 step('a copy is replaced by one on a whole disk, under a writing job', async t => {
   const job = await SyncedWriter.start(a, 'replace', 'srun --mem=50 -w node-a');
   const values = { atlas: c.name, '/dev/sdb': await newDisk(c, '10G') };
-  await guide.follow('clusterctl home use-disk atlas /dev/sdb', shellOn(a, '/root'), { values });
+  await followDocs('clusterctl home use-disk atlas /dev/sdb', shellOn(a, '/root'), { values });
   await waitForHealthy(a);
   assert.deepEqual(await copiesOn(a), ['node-b', 'node-c']);
   assert.equal(await asRoot(a, 'ls /srv/clusteros'), '');
@@ -183,7 +182,7 @@ const asBob = (script: string) => asRoot(c, `runuser -u bob -- sh -ec 'cd ${proj
 step("the members of a project change each other's files", async () => {
   // A request of NFS has room for 16 groups.
   await asRoot(a, 'clusterctl user add bob --group group{1..17}');
-  await guide.follow('Share a folder in a project', shellOn(a, '/root'));
+  await followDocs('Share a folder in a project', shellOn(a, '/root'));
   await atHome(b, `cd ${project}; umask 077; mkdir data; echo ada >data/list`);
   assert.equal(await asBob('echo bob >>data/list; touch data/new; cat data/list'), 'ada\nbob\n');
   assert.match((await attempt(c, `runuser -u nobody -- ls ${project}`)).text, /Permission denied/);
@@ -212,7 +211,7 @@ mkdir ${project}/tar; tar -cC code . | tar -xpC ${project}/tar; mv code ${projec
 });
 
 step('quotas limit a home and a project, each by itself', async () => {
-  const usage = await guide.follow('Limit the space of a user or a project', shellOn(a, '/root'), {
+  const usage = await followDocs('Limit the space of a user or a project', shellOn(a, '/root'), {
     values: { '100G': '30M', '2T': '50M' },
   });
   assert.match(usage, /^\/cluster\/home\/bob +\S+ \S+ +[\d.]+ GiB/m);
@@ -251,8 +250,7 @@ step('the files can be read from one disk without ClusterOS', async () => {
   await lab.powerOff(c.name);
   await boot(lab, c);
   const values = { '/dev/sdb': '/second.img', FOLDER: '/mnt/home-*' };
-  await guide.follow('mount /dev/sdb /mnt', shellOn(c, '/root'), { values });
-  await guide.follow('Read the files from one disk', shellOn(c, '/root'), { values });
+  await followDocs('mount /dev/sdb /mnt', shellOn(c, '/root'), { values });
+  await followDocs('Read the files from one disk', shellOn(c, '/root'), { values });
   assert.equal(await asRoot(c, 'cat /media/files/projects/vision/data/list'), 'ada\nbob\nagain\n');
-  guide.assertFinished();
 });

@@ -13,7 +13,7 @@ import { watchStatus } from '../harness/cluster/status-watch.ts';
 import { checkLoad, restartHalted, startLoad } from '../harness/cluster/steady-load.ts';
 import { must } from '../harness/command.ts';
 import { exec } from '../harness/exec.ts';
-import { Guide, shellOn } from '../harness/guide.ts';
+import { followDocs, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
 import type { Lab } from '../harness/lab/lab.ts';
@@ -23,7 +23,6 @@ import { missingForFleet, Site, versionsOf, withPostinst } from '../harness/rele
 import { decisionsOf, startLongJob } from '../harness/release/stocked-lab.ts';
 
 const step = journey(missingForFleet());
-const guide = new Guide('e2e/5-upgrade.test.ts');
 let lab: Lab;
 let site: Site;
 let login: Host;
@@ -116,7 +115,7 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
   let isOver = false;
   const firmware = restartHalted(lab, rebooting, onHalt, () => isOver);
   const patiently = (script: string) => login.run(['sh', '-c', script], { timeoutMs: 1_500_000 });
-  const watched = await watchStatus(login, () => guide.follow('Upgrade', patiently)).finally(() => {
+  const watched = await watchStatus(login, () => followDocs('Upgrade', patiently)).finally(() => {
     isOver = true;
   });
   t.diagnostic(`${watched.summary}; alarms: ${watched.alarms.join('; ')}`);
@@ -151,12 +150,11 @@ step('a security update is shown, and the schedule installs it under a running j
   );
   await exec(login, 'sbatch --exclusive -w node-d -o /dev/null --wrap "sleep 3d"');
   const now = (await exec(login, "date '+%a %H:%M'")).trim();
-  await guide.follow("clusterctl upgrade --schedule 'Sun 03:00'", shellOn(login, '/root'), {
+  await followDocs("clusterctl upgrade --schedule 'Sun 03:00'", shellOn(login, '/root'), {
     values: { 'Sun 03:00': now },
   });
   await untilOutput(login, 'clusterctl upgrade status', /Upgrade done: 1 of 1/);
   assert.deepEqual(await versionsOf([login], 'library'), ['2']);
   assert.deepEqual(await versionsOf(rebooting, 'firmware'), ['2', '2', '2']);
   assert.equal(await exec(login, 'squeue -h -o %T'), 'RUNNING\n');
-  guide.assertFinished();
 });

@@ -8,14 +8,13 @@ import { createKey, Signer } from '../../../deploy/release/signer.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { assertJobOnAll, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
 import { missingForFleet } from '../../harness/release/site.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForFleet());
-const guide = new Guide('faults/fleet/install.test.ts');
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
 let initLine: string;
 let spentLine: string;
@@ -78,7 +77,7 @@ test('an image is kept only if it matches the signed checksums', async () => {
   await assertRefused(server, line, /not signed with the key/);
   site.signer.sign('--detach-sign', join(cwd, 'SHA256SUMS'), join(cwd, 'SHA256SUMS.sig'));
   await site.withChanged(`release/${name}`, flipByte, () => assertRefused(server, line, /does not match/));
-  await guide.follow('curl -fsSL RELEASE_URL/install.sh | sh -s image', shellOn(server, '/root'), {
+  await followDocs('curl -fsSL RELEASE_URL/install.sh | sh -s image', shellOn(server, '/root'), {
     values: { RELEASE_URL: `${site.url}/release` },
   });
   assert.equal(server.readFile(`/root/${name}`).length, 500);
@@ -114,11 +113,11 @@ test('running a line again changes nothing', async () => {
   const before = await Promise.all([a, b].map(stateOf));
   const values = { RELEASE_URL: `${site.url}/release` };
   assert.match(
-    await guide.follow('Without Tailscale', shellOn(a, '/root'), { values }),
+    await followDocs('Without Tailscale', shellOn(a, '/root'), { values }),
     /already in the cluster/,
   );
   assert.match(
-    await guide.follow('Install from a published release', shellOn(a, '/root'), { values }),
+    await followDocs('Install from a published release', shellOn(a, '/root'), { values }),
     /already in the cluster/,
   );
   assert.match((await succeeds(b, spentLine)).text, /already in the cluster/);
@@ -164,5 +163,4 @@ test('a removed machine is told how to join again', async () => {
   await assertRefused(c, line, /has removed this machine.*\n.*apt-get purge clusteros/);
   await succeeds(c, `apt-get purge --yes clusteros </dev/null; ${line}`);
   await assertJobOnAll(a);
-  guide.assertFinished();
 });

@@ -4,7 +4,7 @@ import { after } from 'node:test';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import {
@@ -17,7 +17,6 @@ import {
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForFleet());
-const guide = new Guide('faults/fleet/packages.test.ts');
 let lab: Lab;
 let site: Site;
 let [a, b, c, d, e] = [] as unknown as [Host, Host, Host, Host, Host];
@@ -56,7 +55,7 @@ test('a package reaches three members, and one with a tag only its member', asyn
   const before = async (line: string) =>
     line.includes('remove') && assert.deepEqual(await versionsOf([a, b], 'libtop'), ['', '1']);
   t.diagnostic(
-    await guide.follow('Install software', shellOn(a, '/root'), {
+    await followDocs('Install software', shellOn(a, '/root'), {
       values: { URL: `${site.url}/lab` },
       before,
     }),
@@ -201,7 +200,7 @@ test('logs follows a unit, and the support bundle has every member and no secret
   following.kill('SIGKILL');
   await exec(a, 'clusterctl run -- true hunter2');
   assert.match(
-    await guide.follow('Run a command everywhere, and read logs', shellOn(a, '/root'), {
+    await followDocs('Run a command everywhere, and read logs', shellOn(a, '/root'), {
       values: { atlas: c.name },
     }),
     /slurmd version/,
@@ -212,5 +211,4 @@ test('logs follows a unit, and the support bundle has every member and no secret
     /^5\n.*leaked/s,
   );
   await expect('grep -rlF -e hunter2 -f /etc/clusteros/cluster.key /root/clusteros-support-*/', 1, /^$/);
-  guide.assertFinished();
 });

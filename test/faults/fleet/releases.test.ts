@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after } from 'node:test';
 import { attempt, secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { rebootingShell } from '../../harness/cluster/rebooting-shell.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -13,7 +13,6 @@ import { shareFolders, startCleanMachines, succeeds } from '../../harness/releas
 import { missingForFleet, upgradePackages } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet());
-const guide = new Guide('faults/fleet/releases.test.ts');
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
 let members: readonly Host[];
 after(async () => {
@@ -105,9 +104,9 @@ step('a member is renamed with its tags, after its job has ended', async () => {
     a,
     'sbatch --mem=10 -w node-c -o kept --wrap "sleep 15; echo done"; until [ -e kept ]; do sleep 1; done',
   );
-  await guide.follow('Rename a machine', shellOn(a, '/root'), { values: { atlas: 'node-c' } });
+  await followDocs('Rename a machine', shellOn(a, '/root'), { values: { atlas: 'node-c' } });
   assert.equal(await ssh(a, 'cat kept'), 'done\n');
-  await guide.follow('systemctl restart node-agent', shellOn(c, '/root'));
+  await followDocs('systemctl restart node-agent', shellOn(c, '/root'));
   await waitForHealthy(a);
   assert.equal(await ssh(a, 'srun --mem=10 -C site_north printenv SLURMD_NODENAME </dev/null'), 'gpu-1\n');
   assert.equal(await asRoot(a, 'sinfo -hN -p main -o %N'), 'gpu-1\nnode-a\nnode-b\n');
@@ -125,7 +124,7 @@ step('Debian 12 moves to 13 while it is drained', async t => {
   const { a, b, lab, site } = world;
   site.publish('next', upgradePackages(debianTree('trixie'), a));
   const startMs = performance.now();
-  await guide.follow('Move to the next release', rebootingShell(lab, a), {
+  await followDocs('Move to the next release', rebootingShell(lab, a), {
     // The site's folder stands for the suite.
     values: { atlas: a.name, trixie: 'next', 'full-upgrade': 'full-upgrade --yes --no-install-recommends' },
   });
@@ -141,9 +140,8 @@ step('Debian 12 moves to 13 while it is drained', async t => {
 
 step('a machine leaves, and the cluster goes on', async t => {
   const { b, c } = world;
-  const output = await guide.follow('Leave the cluster', shellOn(c, '/root'));
+  const output = await followDocs('Leave the cluster', shellOn(c, '/root'));
   t.diagnostic(output.split('\n').slice(-8).join('\n'));
   assert.equal((await attempt(c, "pgrep 'slurm|munged|node-agent' || id ada")).exitCode, 1);
   assert.equal(await ssh(b, 'srun --mem=10 --nodes 2 cat thesis.tex </dev/null'), 'thesis\nthesis\n');
-  guide.assertFinished();
 });

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { version } from '../../../src/api/version.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { journey, waitForHealthy } from '../../harness/journey.ts';
 import {
   assertJobOnAll,
@@ -22,7 +22,6 @@ import { missingForFleet, versionsOf } from '../../harness/release/site.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForFleet());
-const guide = new Guide('faults/fleet/serve.test.ts');
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
 let server: ChildProcess | undefined;
 let [clone, line, joinLine] = ['', '', ''];
@@ -145,7 +144,7 @@ step('after a new build with another install.sh, an invitation still works', asy
   appendFileSync(join(clone, 'deploy/release/install.sh'), '# changed\n');
   await buildAndServe();
   assert.notEqual(line, former);
-  const invitation = await guide.follow('Add the other machines', shellOn(a, '/root'));
+  const invitation = await followDocs('Add the other machines', shellOn(a, '/root'));
   await succeeds(c, /^f=.*/m.exec(invitation)?.[0] ?? assert.fail(invitation));
   await assertJobOnAll(a);
 });
@@ -173,10 +172,9 @@ step('one command points all members to a release with another key, and they upg
   assert.notEqual(refused.exitCode, 0);
   assert.match(refused.text, /cannot use the release at/);
   await succeeds(a, `curl -fsO ${url}/clusteros.gpg`);
-  await guide.follow('Change the release', shellOn(a, '/root'), {
+  await followDocs('Change the release', shellOn(a, '/root'), {
     values: { RELEASE_URL: `${url} --key clusteros.gpg` },
   });
-  guide.assertFinished();
   assert.ok((await succeeds(b, 'clusterctl invite')).stdout.includes(`${url}/install.sh`));
   await succeeds(a, 'clusterctl upgrade --yes');
   for (const name of ['clusteros', 'clusteros-archive-keyring'])

@@ -2,14 +2,13 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { shareFolders, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
 import { missingForFleet } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet());
-const guide = new Guide('faults/fleet/used-machines.test.ts');
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
 const before = new Map<Host, readonly string[]>();
 after(async () => {
@@ -164,7 +163,7 @@ step('carol is adopted with her key, after a dry run has shown the change of her
     b,
     'mkdir /data /backup; touch /data/hers /backup/other; chown carol: /data/hers /backup/other',
   );
-  const output = await guide.follow('Adopt an existing account', shellOn(a, '/root'), {
+  const output = await followDocs('Adopt an existing account', shellOn(a, '/root'), {
     values: { atlas: 'node-a', borea: 'node-b' },
   });
   assert.match(
@@ -176,7 +175,7 @@ step('carol is adopted with her key, after a dry run has shown the change of her
     await asRoot(b, 'stat -c %u:%g /data/hers /home/carol/notes /backup/other'),
     '1001:1001\n1001:1001\n1002:1002\n',
   );
-  await guide.follow('Undo a change of owners', shellOn(b, '/root'));
+  await followDocs('Undo a change of owners', shellOn(b, '/root'));
   assert.equal(
     await asRoot(b, 'stat -c %u:%g /data/hers /home/carol/notes; rm -r /data /backup'),
     '1002:1002\n1001:1001\n',
@@ -283,6 +282,5 @@ step(
     const left =
       "pgrep -l 'slurm|munged'; findmnt /cluster; ls /etc/ssh/sshd_config.d; getent passwd alice | cut -d: -f6";
     assert.equal((await attempt(a, left)).text, '/home/alice\n');
-    guide.assertFinished();
   },
 );

@@ -13,13 +13,12 @@ import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards, libcuda } from '../../harness/gpu/stand-ins.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForSoak());
-const guide = new Guide('faults/gpu/cards.test.ts');
 let lab: Lab;
 let [a, b, c] = [] as unknown as [Host, Host, Host];
 after(() => lab?.stop());
@@ -64,7 +63,7 @@ test('doctor test runs a job on each kind of card, and fails without the library
     host.writeFile('/root/cuda.c', libcuda);
     await exec(host, 'gcc -shared -fPIC -o /usr/lib/libcuda.so.1 /root/cuda.c');
   }
-  const output = await guide.follow('Use GPUs', shellOn(a, '/root'), { mayExitWith: 6 });
+  const output = await followDocs('Use GPUs', shellOn(a, '/root'), { mayExitWith: 6 });
   t.diagnostic(output);
   assert.match(output, /gpu:a6000 +node-a +passed +card 1 filled/);
   assert.match(output, /gpu:rx7900xtx +node-c +passed/);
@@ -134,12 +133,11 @@ test('after a driver mismatch, no card is offered, and a job that waits for one 
 
 test('two jobs share one card as shards, on the members with a tag', async () => {
   await exec(a, 'clusterctl member tag node-b use=course');
-  await guide.follow('clusterctl member share set --tag use=course --gpu-shards 4', shellOn(a, '/root'));
+  await followDocs('clusterctl member share set --tag use=course --gpu-shards 4', shellOn(a, '/root'));
   await untilGres(b, 'gpu:t4:2,shard:(t4:)?8');
   const jobs = [await submit('--gres=shard:1', 'sleep 600'), await submit('--gres=shard:1', 'sleep 600')];
   await untilOutput(a, 'clusterctl gpu list', new RegExp(`node-b .* ${jobs.toSorted()} +ok`));
   await atHome(a, `scancel ${jobs.join(' ')}`);
-  guide.assertFinished();
 });
 
 test("an operator's gres.conf is used, and one that cannot work is reported", async () => {

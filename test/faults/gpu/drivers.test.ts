@@ -6,14 +6,13 @@ import { must } from '../../harness/command.ts';
 import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForFleet, type Site, startFleet, versionsOf } from '../../harness/release/site.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForFleet());
-const guide = new Guide('faults/gpu/drivers.test.ts');
 let lab: Lab;
 let site: Site;
 after(async () => {
@@ -53,11 +52,10 @@ test('each member gets the driver for its cards, and a working driver is left al
   await giveCards(c, [cards.t4]);
   await untilStatus(a, /node-a: GPU \S+ it has no driver: run "clusterctl gpu enable"/);
   const values = { enable: `enable --url ${site.url}/nvidia --key /etc/apt/keyrings/site.gpg` };
-  t.diagnostic(await guide.follow('clusterctl gpu enable', shellOn(a, '/root'), { values }));
+  t.diagnostic(await followDocs('clusterctl gpu enable', shellOn(a, '/root'), { values }));
   assert.deepEqual(await versionsOf(lab.hosts, 'nvidia-kernel-open-dkms'), ['595', '', '']);
   assert.deepEqual(await versionsOf(lab.hosts, 'nvidia-kernel-dkms'), ['', '550', '']);
   assert.deepEqual(await versionsOf(lab.hosts, 'firmware-amd-graphics'), ['', '550', '']);
-  guide.assertFinished();
 });
 
 test('a newer driver waits for a drained upgrade, and never reaches the Pascal card', async () => {

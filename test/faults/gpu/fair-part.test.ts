@@ -6,13 +6,12 @@ import { giveSize } from '../../harness/cluster/sizes.ts';
 import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 
 const step = journey();
-const guide = new Guide('faults/gpu/fair-part.test.ts');
 let lab: Lab;
 let a: Host;
 
@@ -204,7 +203,7 @@ const reservations = () =>
   );
 
 step('reservations survive a change of their nodes, and keep other jobs away meanwhile', async () => {
-  await guide.follow('Reserve a machine', shellOn(a, '/root'), { values: { atlas: 'node-a' } });
+  await followDocs('Reserve a machine', shellOn(a, '/root'), { values: { atlas: 'node-a' } });
   await root(`scontrol create reservation reservationname=part users=bob starttime=now duration=1-0 nodes=node-b TRESPerNode=gres/gpu=2
 scontrol create reservation reservationname=later users=bob starttime=now+5days duration=60 nodes=node-b,node-c`);
   const before = await reservations();
@@ -258,7 +257,7 @@ step('an expired user cannot log in or submit, keeps her files, and can come bac
       `ssh -n -i /root/key -o BatchMode=yes -o StrictHostKeyChecking=no dana@${lab.host('node-b').ip} echo welcome`,
     );
   await root('cp key.pub dana.pub');
-  await guide.follow('Let an account expire', shellOn(a, '/root'), {
+  await followDocs('Let an account expire', shellOn(a, '/root'), {
     values: { '2027-09-30': '2097-09-30', '2028-03-31': '2098-03-31' },
   });
   assert.match((await login()).text, /welcome/);
@@ -284,5 +283,4 @@ step('an expired user cannot log in or submit, keeps her files, and can come bac
     (await attempt(a, 'clusterctl user set dana --expires 2027-02-30')).text,
     /must be a date such as/,
   );
-  guide.assertFinished();
 });

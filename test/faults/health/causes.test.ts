@@ -6,7 +6,7 @@ import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe
 import { boot, rolesIn } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { startWebhook, takeMessages } from '../../harness/cluster/webhook.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -14,7 +14,6 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('faults/health/causes.test.ts');
 let lab: Lab;
 let a: Host;
 let b: Host;
@@ -46,8 +45,7 @@ step('the leader pings the heartbeat address', async () => {
   const address = await startWebhook(c);
   await asRoot(c, `echo ${address} | clusterctl cluster notify set`);
   c.writeFile('/root/ping.txt', address);
-  await guide.follow('Notice when all machines are off', shellOn(c, '/root'));
-  guide.assertFinished();
+  await followDocs('Notice when all machines are off', shellOn(c, '/root'));
   await takeMessages(c);
   await untilOutput(c, `grep -cx ${a.ip} /root/pings`, /^[2-9]/);
   assert.doesNotMatch(await asRoot(c, 'clusterctl config show; clusterctl events'), /hidden-path/);

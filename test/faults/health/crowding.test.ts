@@ -5,14 +5,13 @@ import { asUser, controllerOf, controllerStarts } from '../../harness/cluster/cl
 import { attempt, runJobOn, untilNode, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { fullLab, startCluster } from '../../harness/cluster/start.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey();
-const guide = new Guide('faults/health/crowding.test.ts');
 let lab: Lab;
 let a: Host;
 let controller: Host;
@@ -43,12 +42,11 @@ step('a job that fills the scratch space of all members stops only its user, who
   await onAll('sync -f /scratch');
   await waitForHealthy(a);
   assert.deepEqual(await onAll('find /scratch/*/.tmpdirs -mindepth 1'), ['', '', '']);
-  await guide.follow('Change the scratch space', shellOn(a, '/root'), { values: { '500G': '1500M' } });
+  await followDocs('Change the scratch space', shellOn(a, '/root'), { values: { '500G': '1500M' } });
   assert.match(await exec(a, 'df -m --output=size /scratch'), /\b1500\n/);
   // The node registers again with its new size, and cannot be named meanwhile.
   await untilOutput(a, 'sinfo -h -n node-a -o %d', /^9\d\d$/m);
   await waitForHealthy(a);
-  guide.assertFinished();
 });
 
 step('a user who fills the system disk, or takes its inodes, is named, and jobs still run', async () => {

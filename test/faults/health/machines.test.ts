@@ -8,13 +8,12 @@ import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
 import { configureLine } from '../../harness/configure.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForSoak(), 600_000);
-const guide = new Guide('faults/health/machines.test.ts');
 let lab: Lab;
 let members: readonly Host[];
 let controller: Host;
@@ -93,7 +92,7 @@ test("a lab's own check drains its member without ending a job, and an operator'
     '/root/scratch',
     '#!/bin/sh\n[ -d /scratch/data ] || { echo /scratch/data is missing; exit 1; }\n',
   );
-  await guide.follow('Add a health check', shellOn(worker, '/root'));
+  await followDocs('Add a health check', shellOn(worker, '/root'));
   await untilNode(controller, worker.name, /^draining ClusterOS: failed health check: checks.d\/scratch/);
   await untilStatus(controller, /^health +failing +node-.: \S+scratch failed: \/scratch\/data is missing/m);
   await control(controller, 'member', 'drain', worker.name, '--reason', 'new fans', '--no-wait');
@@ -229,5 +228,4 @@ test('a removed machine gets its own slurm.conf and munge key back', async () =>
   await control(controller, 'member', 'remove', spare.name, '--force', '--yes');
   await untilOutput(spare, 'systemctl is-active node-agent', /^(failed|inactive)/);
   assert.equal(await exec(spare, ownFiles), ownSetup);
-  guide.assertFinished();
 });

@@ -8,13 +8,12 @@ import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { checkLoad, restartHalted, startLoad } from '../../harness/cluster/steady-load.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForSoak(), 1_200_000);
-const guide = new Guide('faults/health/reboots.test.ts');
 let lab: Lab;
 after(() => lab?.stop());
 
@@ -40,7 +39,7 @@ test('three reboots that are requested at once run one at a time, and lose no jo
   let isOver = false;
   const firmware = restartHalted(lab, storage, onHalt, () => isOver);
   const reboots = storage.map(({ name }) =>
-    guide.follow('Reboot a machine', shellOn(login, '/root'), { values: { atlas: name } }),
+    followDocs('Reboot a machine', shellOn(login, '/root'), { values: { atlas: name } }),
   );
   const said = await Promise.all(reboots).finally(() => {
     isOver = true;
@@ -52,7 +51,6 @@ test('three reboots that are requested at once run one at a time, and lose no jo
   assert.equal(said.filter(text => /node-. reboots first/.test(text)).length, 2);
 
   t.diagnostic(await checkLoad(lab, login));
-  guide.assertFinished();
 });
 
 test('a reboot waits while the cluster cannot spare the member, and "member resume" cancels it', async () => {

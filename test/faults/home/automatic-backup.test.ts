@@ -5,13 +5,12 @@ import { atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { bareLab, startCluster } from '../../harness/cluster/start.ts';
 import { configureLine } from '../../harness/configure.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey();
-const guide = new Guide('faults/home/automatic-backup.test.ts');
 let hosts: readonly Host[];
 let admin: Host;
 
@@ -126,7 +125,7 @@ step(
 step('one command turns it off, and frees the room', async () => {
   const former = await holder();
   assert.match((await attempt(admin, 'clusterctl backup set none')).text, /delete the automatic backups on/);
-  await guide.follow('The automatic backup', shellOn(admin, '/root'), {
+  await followDocs('The automatic backup', shellOn(admin, '/root'), {
     async before(line) {
       if (!line.includes('auto')) return;
       await waitFor(async () => (await repositoriesOn(former)) === '', { what: 'the deletion' });
@@ -134,5 +133,4 @@ step('one command turns it off, and frees the room', async () => {
     },
   });
   assert.match(await asRoot(admin, 'clusterctl backup list -o name'), /^\w+\n$/);
-  guide.assertFinished();
 });

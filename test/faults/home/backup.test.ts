@@ -12,7 +12,7 @@ import { startCluster } from '../../harness/cluster/start.ts';
 import { must } from '../../harness/command.ts';
 import { configureLine } from '../../harness/configure.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { compileShim } from '../../harness/lab/shim.ts';
@@ -20,7 +20,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const test = testUnless(missingForSoak());
-const guide = new Guide('faults/home/backup.test.ts');
 let people: People;
 let lab: Lab;
 after(() => lab?.stop());
@@ -202,7 +201,7 @@ test('after the loss of all disks, a new cluster restores the users, the setting
   await untilHealthy(first);
   must('cp', ['-a', join(kept, 'backup'), join(kept, 'password'), first.outside('/mnt')]);
   assert.match((await attempt(first, 'clusterctl backup set /mnt/other')).text, /do not share their folders/);
-  const output = await guide.follow('Restore a lost cluster', shellOn(first, '/mnt'));
+  const output = await followDocs('Restore a lost cluster', shellOn(first, '/mnt'));
   t.diagnostic(output);
   assert.doesNotMatch(output, /Nothing was changed/);
   assert.equal(await state(second), before);
@@ -221,5 +220,4 @@ test('after the loss of all disks, a new cluster restores the users, the setting
     await atHome(second, `rm notes; clusterctl backup restore notes --backup ${old} >/dev/null; cat notes`),
     'old\n',
   );
-  guide.assertFinished();
 });

@@ -4,7 +4,7 @@ import { atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, untilStatus } from '../../harness/cluster/observe.ts';
 import { SyncedWriter } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -14,7 +14,6 @@ const step = journey(missingForKernel());
 let lab: Lab;
 let a: Host;
 let b: Host;
-const guide = new Guide('faults/home/damage.test.ts');
 
 const shutDownVolume = (server: Host) =>
   asRoot(server, "xfs_io -x -c 'shutdown -f' /run/clusteros-home/volume");
@@ -50,14 +49,13 @@ step('with one copy, a bad superblock is named and repaired, and the way back is
     await asRoot(a, 'clusterctl home repair --dry-run 2>&1'),
     /bad primary superblock.*This will/s,
   );
-  const output = await guide.follow('Repair the file system', shellOn(a, '/root'));
+  const output = await followDocs('Repair the file system', shellOn(a, '/root'));
   t.diagnostic(output);
   assert.equal(await atHome(a, 'cat alone/3'), '3\n');
   assert.equal(
     await asRoot(a, 'head -c 3 /srv/clusteros/before-repair-*.img; rm /srv/clusteros/before-repair-*'),
     'bad\n',
   );
-  guide.assertFinished();
 });
 
 step('with two copies, XFS shuts down under a job, which only pauses', async t => {

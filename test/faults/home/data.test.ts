@@ -15,7 +15,7 @@ import { boot, copiesOn, shutDown } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
 import { must } from '../../harness/command.ts';
 import { realApptainer, relocation } from '../../harness/containers/apptainer.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -23,7 +23,6 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { missingFor } from '../../harness/lab/requirements.ts';
 
 const step = journey(missingForKernel() ?? missingFor({ busybox: 'busybox-static' }));
-const guide = new Guide('faults/home/data.test.ts');
 const images = '/cluster-data/images';
 const values = { atlas: 'node-a' };
 let lab: Lab;
@@ -106,7 +105,7 @@ step(
     await asRoot(b, 'clusterctl user key ada ~ada/.ssh/id_ed25519.pub');
     const start = 'clusterctl workspace start --machine node-b --mem 200M --time 1:00:00 2>/dev/null';
     const [, workspace] = /^Host (\S+)/.exec(await atHome(b, `${start} | tee .ssh/config`)) ?? [];
-    await guide.follow('clusterctl home data add images atlas:/mnt/raid', shellOn(b, '/root'), { values });
+    await followDocs('clusterctl home data add images atlas:/mnt/raid', shellOn(b, '/root'), { values });
     await container.finish();
     assert.equal(await atHome(b, 'cat seen'), 'labels\n');
     const inWorkspace = `echo 'Host *
@@ -122,7 +121,7 @@ step('jobs and stage read it, and its room is shown', async () => {
   assert.equal(await atHome(b, `echo new >${images}/inbox/new; stat -c %U ${images}/inbox/new`), 'ada\n');
   const row = /\/cluster-data\/images +node-a:\/mnt\/raid +read-write +2\.\d GiB +2\.\d GiB/;
   assert.match(await asRoot(c, 'clusterctl home usage'), row);
-  assert.match(await guide.follow('clusterctl home data list', shellOn(c, '/root')), row);
+  assert.match(await followDocs('clusterctl home data list', shellOn(c, '/root')), row);
   const forPage = 'timeout 20 curl -sN localhost:7480/api/overview | head -n 1';
   await untilOutput(c, forPage, /"dataFolders":\[[^\]]*"isAvailable":true/);
   assert.deepEqual(await copiesOn(c), ['node-a', 'node-b']);
@@ -353,7 +352,7 @@ step('a read-only folder stays so for everybody, and removing it changes no file
   const open = await startReader(b, images);
   await open.goesOn();
   assert.match(await asRoot(c, 'clusterctl home data remove images --dry-run'), /ada on node-b have it open/);
-  await guide.follow('clusterctl home data remove images', shellOn(c, '/root'));
+  await followDocs('clusterctl home data remove images', shellOn(c, '/root'));
   await untilOutput(b, `scontrol show job ${open.id}`, /JobState=FAILED/);
   for (const host of [a, b, c])
     assert.equal(
@@ -370,10 +369,9 @@ step('everybody can read a public project, and only its members can change it', 
   const asBob = async (script: string) => (await attempt(c, `runuser -u bob -- sh -c '${script}'`)).text;
   await atHome(b, `umask 077; mkdir /cluster/projects/vision/set; echo labels >${file}`);
   assert.match(await asBob(`cat ${file}`), /Permission denied/);
-  await guide.follow('clusterctl project set vision --public', shellOn(b, '/root'));
+  await followDocs('clusterctl project set vision --public', shellOn(b, '/root'));
   await untilOutput(c, `runuser -u bob -- cat ${file}`, /^labels/);
   assert.equal((await asBob(`echo x >>${file}; touch ${file}.new`)).match(/Permission denied/g)?.length, 2);
   await asRoot(b, 'clusterctl project set vision --no-public');
   await untilOutput(c, `runuser -u bob -- cat ${file}`, /Permission denied/);
-  guide.assertFinished();
 });

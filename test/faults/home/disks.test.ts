@@ -4,7 +4,7 @@ import { atHome } from '../../harness/cluster/cluster.ts';
 import { attempt, untilStatus } from '../../harness/cluster/observe.ts';
 import { newDisk, rolesIn, SyncedWriter } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -12,7 +12,6 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('faults/home/disks.test.ts');
 let lab: Lab;
 let a: Host;
 let c: Host;
@@ -40,7 +39,7 @@ step('a block that differs is found, with its file, and the right copy repairs i
   // Comparing everything takes these guests ten minutes. chaos.test.ts does that.
   await asRoot(a, `drbdsetup verify /dev/drbd140 --start=${sector} --stop=${Number(sector) + 2048}`);
   await untilStatus(c, /^home +warning .*differ in 4 KiB/m);
-  const output = await guide.follow('Compare the copies', shellOn(c, '/root'), { mayExitWith: 1 });
+  const output = await followDocs('Compare the copies', shellOn(c, '/root'), { mayExitWith: 1 });
   assert.match(output, /differ in 4096 B\.\n +\/cluster\/home\/ada\/thesis\n/);
   assert.doesNotMatch(output, /incomplete/);
   await asRoot(c, 'clusterctl home use-copy node-b --yes');
@@ -52,7 +51,6 @@ step('a block that differs is found, with its file, and the right copy repairs i
     ),
     '1\n2\n',
   );
-  guide.assertFinished();
 });
 
 step(

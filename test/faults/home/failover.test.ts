@@ -6,13 +6,12 @@ import { installDeb } from '../../harness/cluster/installed-package.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { blockReplication, boot, rolesIn, SyncedWriter } from '../../harness/cluster/replicated.ts';
 import { formCluster, startCluster, storageLab, storageMachines } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('faults/home/failover.test.ts');
 let lab: Lab;
 
 step(
@@ -165,7 +164,7 @@ step('one command lets a stale copy serve, and the newer one stays as it is', as
     client,
     new RegExp(`If ${server.name} is lost, run "clusterctl home use-copy ${standby.name}"`),
   );
-  const output = await guide.follow('When a copy is lost', shellOn(client, '/root'), {
+  const output = await followDocs('When a copy is lost', shellOn(client, '/root'), {
     values: { atlas: standby.name },
   });
   t.diagnostic(output);
@@ -178,7 +177,6 @@ step('one command lets a stale copy serve, and the newer one stays as it is', as
     await asRoot(server, `mount ${folder}/files.img /media; cat /media/files/home/ada/note`),
     'lost\n',
   );
-  guide.assertFinished();
 });
 
 step('the server is reinstalled, and its empty disk is not taken for a copy', async t => {

@@ -12,14 +12,13 @@ import { attempt, runJobOn, secondsSince, untilOutput, untilStatus } from '../..
 import { fillHome, homeListing } from '../../harness/cluster/people.ts';
 import { boot, shutDown } from '../../harness/cluster/replicated.ts';
 import { startCluster, storageLab } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('faults/home/nas.test.ts');
 const scans = '/cluster-data/scans';
 let lab: Lab;
 let a: Host;
@@ -44,7 +43,7 @@ step('a job reads a used export, and nobody can change it', async () => {
     (await attempt(a, `clusterctl home data add x ${nas.ip}:/etc --yes`)).text,
     /mounting it as an NFS server has failed/,
   );
-  const output = await guide.follow(
+  const output = await followDocs(
     'clusterctl home data add scans nas:/scans --read-only',
     shellOn(a, '/root'),
     {
@@ -126,5 +125,4 @@ step('removing the data folder leaves its files and the homes alone', async () =
   assert.equal(await asRoot(b, 'ls /cluster-data'), '');
   assert.equal(await fingerprint(nas, '/scans'), original);
   await runJobOn(b);
-  guide.assertFinished();
 });

@@ -5,14 +5,13 @@ import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/clust
 import { fillHome, homeListing } from '../../harness/cluster/people.ts';
 import { boot, newDisk, SyncedWriter } from '../../harness/cluster/replicated.ts';
 import { initLine, startCluster, storageMachines } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('faults/home/one-machine.test.ts');
 let lab: Lab;
 let a: Host;
 
@@ -28,7 +27,7 @@ step('local files move into the replicated folders, and count for the quotas', a
     `${fillHome}; head -c 20M /dev/urandom >dense; truncate -s 100M sparse; mkdir /cluster/projects/vision/data`,
   );
   const before = await homeListing(a);
-  await guide.follow('clusterctl home set replicated', shellOn(a, '/root'));
+  await followDocs('clusterctl home set replicated', shellOn(a, '/root'));
   await waitForHealthy(a);
   assert.equal(await homeListing(a), before);
   assert.match(await asRoot(a, 'clusterctl home usage'), /^\/cluster\/home\/ada +2\d(\.\d)? MiB/m);
@@ -126,7 +125,6 @@ step('the files move out again, and the image stays', async () => {
     'clusterctl events',
     /keeps its copy of the former shared folders in \/srv\/clusteros\/disk-/,
   );
-  guide.assertFinished();
 });
 
 step(

@@ -6,7 +6,7 @@ import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/clust
 import { fillHome, homeListing, leaveFuseMount, makeLongPath } from '../../harness/cluster/people.ts';
 import { bareLab, startCluster } from '../../harness/cluster/start.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -14,7 +14,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const test = testUnless(missingForSoak(), 900_000);
-const guide = new Guide('faults/home/storage.test.ts');
 let lab: Lab;
 let a: Host;
 let b: Host;
@@ -121,7 +120,7 @@ test('a member whose file system is not mounted does not use the folder below it
 });
 
 test('a lab that shares /home itself keeps its homes there', async () => {
-  await guide.follow('clusterctl user add cem --home /home/cem', shellOn(a, '/root'));
+  await followDocs('clusterctl user add cem --home /home/cem', shellOn(a, '/root'));
   assert.equal(await exec(b, 'runuser -l cem -c pwd'), '/home/cem\n');
 });
 
@@ -135,7 +134,7 @@ test('a server that cannot be mounted stops no job, and the operator can turn ba
   await runJobOn(b);
   await asRoot(a, `clusterctl operations cancel ${await runningMove()}`);
   await waitForHealthy(a);
-  await guide.follow('clusterctl home set /lustre/lab', shellOn(a, '/root'));
+  await followDocs('clusterctl home set /lustre/lab', shellOn(a, '/root'));
   await waitForHealthy(a);
 });
 
@@ -165,7 +164,7 @@ test('a move that waits for a job excludes a removal, and can be cancelled', asy
   const moved = attempt(a, 'clusterctl home set none --yes');
   await untilOutput(a, 'clusterctl status', /\(drain\): node-c: SLURM/);
   assert.match((await attempt(b, 'clusterctl leave --yes')).text, /\(move-storage\) holds/);
-  await guide.follow('Cancel an operation', shellOn(b, '/root'), {
+  await followDocs('Cancel an operation', shellOn(b, '/root'), {
     values: { ID: String(await runningMove()) },
   });
   const { exitCode, text } = await moved;
@@ -196,5 +195,4 @@ test("one user's long path and FUSE mount do not stop a move, and the path is na
     JSON.stringify(kept),
   );
   await runJobOn(c);
-  guide.assertFinished();
 });

@@ -6,7 +6,7 @@ import { startCluster } from '../../harness/cluster/start.ts';
 import { allowSsh } from '../../harness/cluster/systemd-cluster.ts';
 import { must } from '../../harness/command.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
 import { buildFolder, labFolder } from '../../harness/k3s/build.ts';
 import type { Part } from '../../harness/k3s/k3s-cluster.ts';
@@ -17,7 +17,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const test = testUnless(missingForK3s() ?? missingForSystemd(), 900_000);
-const guide = new Guide('faults/k3s/operations.test.ts');
 let lab: Lab;
 let server: Host;
 let agent: Host;
@@ -64,20 +63,20 @@ test('add Kubernetes', async () => {
     // k3s rejects a data folder on an overlay file system, such as the host's root.
     await exec(host, ['mount', '--mkdir', '-t', 'tmpfs', '-o', 'mode=0755', 'none', '/var/lib/rancher']);
     must('cp', ['--archive', buildFolder(), host.outside('/opt/k3s')]);
-    await guide.follow('Add Kubernetes', on(laptop), { values: { atlas: host.ip } });
+    await followDocs('Add Kubernetes', on(laptop), { values: { atlas: host.ip } });
   }
   await untilReady();
   assert.equal(await kubectl('get', 'nodes', '-o', 'name'), 'node/node-a\nnode/node-b\n');
 });
 
 test('restart k3s, as after an upgrade', async () => {
-  await guide.follow('systemctl restart k3s', on(server));
-  await guide.follow('systemctl restart k3s-agent', on(agent));
+  await followDocs('systemctl restart k3s', on(server));
+  await followDocs('systemctl restart k3s-agent', on(agent));
   await untilReady();
 });
 
 test('save and restore a snapshot', async () => {
-  await guide.follow('Snapshots', on(server), {
+  await followDocs('Snapshots', on(server), {
     before: line => (line.includes('--snapshot') ? kubectl('create', 'configmap', 'later') : undefined),
   });
   await untilReady();
@@ -86,7 +85,7 @@ test('save and restore a snapshot', async () => {
 
 test('recover from the datastore of the server', async () => {
   await kubectl('create', 'configmap', 'kept');
-  await guide.follow('Recover Kubernetes', on(agent));
+  await followDocs('Recover Kubernetes', on(agent));
   await untilReady();
   await kubectl('get', 'configmap', 'kept');
 });
@@ -95,7 +94,7 @@ test('replace the server token', async () => {
   const token = () => server.readFile('/etc/rancher/k3s/clusteros-server.token');
   const former = token();
   // Exit code 6 means that a server is still restarting.
-  await guide.follow('Replace the k3s server token', on(server), { mayExitWith: 6 });
+  await followDocs('Replace the k3s server token', on(server), { mayExitWith: 6 });
   await until(server, { what: 'a new token', timeoutMs: 300_000 }, async () => token() !== former);
   await untilReady();
 });
@@ -103,12 +102,10 @@ test('replace the server token', async () => {
 test('start an empty cluster after the loss of the datastore', async () => {
   await on(server)('until systemctl kill --signal=KILL k3s; rm -rf /var/lib/rancher/k3s/server; do :; done');
   // Retry, because the agent keeps reporting for a few seconds that its server is ready.
-  await waitFor(() => guide.follow('clusterctl k3s forget', on(server)), {
+  await waitFor(() => followDocs('clusterctl k3s forget', on(server)), {
     what: 'the agent to report that the datastore is lost',
     timeoutMs: 60_000,
   });
   await untilReady();
   assert.doesNotMatch(await kubectl('get', 'configmaps'), /kept/);
 });
-
-test('no documented command was left out', () => guide.assertFinished());

@@ -6,7 +6,7 @@ import { assertUsable, missingForBrowser, openBrowser } from '../../harness/clus
 import { sharedPath } from '../../harness/cluster/cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { bareLab, startCluster } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { helmProgram } from '../../harness/k3s/helm.ts';
 import { compiledK3sLauncher, missingK3sPackage, publishK3s } from '../../harness/k3s/package.ts';
@@ -36,7 +36,6 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForFleet, Site } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet() ?? missingForBrowser() ?? missingK3sPackage());
-const guide = new Guide('faults/k3s/people.test.ts');
 let lab: Lab;
 let site: Site;
 let a: Host;
@@ -88,9 +87,9 @@ clusterctl project add vision --user ada bob; clusterctl user add odd`,
 step('a new user has her namespace when "user add" returns, but never one of the system', async () => {
   await asRoot(a, 'clusterctl user add cem.k; clusterctl user add default');
   const inLogin = (line: string) => a.run(['runuser', '-l', 'default', '-c', line]);
-  assert.match(await guide.follow('kubectl get namespaces', inLogin), /^cem-k-\d+ .*^vision /ms);
-  assert.match(await guide.follow('kubectl get nodes', inLogin), /^node-c +Ready/m);
-  assert.match(await guide.follow('kubectl describe quota', inLogin), /^requests.memory +0 +\d/m);
+  assert.match(await followDocs('kubectl get namespaces', inLogin), /^cem-k-\d+ .*^vision /ms);
+  assert.match(await followDocs('kubectl get nodes', inLogin), /^node-c +Ready/m);
+  assert.match(await followDocs('kubectl describe quota', inLogin), /^requests.memory +0 +\d/m);
   assert.match(await new Login(a, 'cem.k').run('kubectl get pods'), /in cem-k-\d+ namespace/);
   assert.match(await new Login(a, 'default').run('kubectl get pods'), /in default-\d+ namespace/);
 });
@@ -270,14 +269,14 @@ step('Helm installs and upgrades a chart', async () => {
 step("the laptop's kubeconfig has a context for each server, and can be revoked", async () => {
   laptop.writeFile('/root/.ssh/config', 'StrictHostKeyChecking accept-new\nBatchMode yes\n');
   laptop.writeFile('/usr/local/bin/kubectl', compiledK3sLauncher([laptop]), { mode: 0o755 });
-  const output = await guide.follow('Use kubectl on your laptop', shellOn(laptop, '/root'), {
+  const output = await followDocs('Use kubectl on your laptop', shellOn(laptop, '/root'), {
     values: { atlas: a.ip },
   });
   assert.match(output, /grants the access of ada for 30d.*^web-\S+ +1\/1/ms);
   const each =
     'export KUBECONFIG=/root/kubeconfig; for c in $(kubectl config get-contexts -o name); do kubectl --context $c get pod huge -o name; done';
   assert.equal(await asRoot(laptop, each), 'pod/huge\n'.repeat(3));
-  await guide.follow("End somebody's access", shellOn(a, '/root'));
+  await followDocs("End somebody's access", shellOn(a, '/root'));
   await untilOutput(laptop, each, /Unauthorized|must be logged in/);
   await ada.until('kubectl get pod huge -o name', /^pod/);
 });
@@ -299,10 +298,9 @@ step('deleted objects come back from the backup, and Helm goes on with its relea
   await ada.run(
     'kubectl delete deployments,services,jobs,cronjobs,secrets,roles --all; kubectl delete pod huge',
   );
-  await guide.follow('clusterctl backup restore --kubernetes', shellOn(a, '/root'));
+  await followDocs('clusterctl backup restore --kubernetes', shellOn(a, '/root'));
   assert.equal(await ada.run(listing), before);
   await ada.run('kubectl get pod huge; helm upgrade site ./chart --set replicaCount=1 --wait');
-  guide.assertFinished();
 });
 
 /** Makes a token with all her rights in a namespace, and resolves with a command that uses it. */

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { attempt, secondsSince } from '../../harness/cluster/observe.ts';
 import { initLine, startCluster, storageMachines } from '../../harness/cluster/start.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingRealK3s, publishRealK3s, withoutElections } from '../../harness/k3s/package.ts';
 import { claimSpec, creating, Login, object, pod, podWith } from '../../harness/k3s/people.ts';
@@ -15,7 +15,6 @@ import { missingForFleet, Site } from '../../harness/release/site.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel() ?? missingForFleet() ?? missingRealK3s(), 2_400_000);
-const guide = new Guide('faults/k3s/services.test.ts');
 let lab: Lab;
 let site: Site;
 let members: readonly [Host, ...Host[]];
@@ -81,14 +80,13 @@ clusterctl config apply -f cluster.json --yes || test $? = 6`);
   await ada.run(`cat >web.yaml <<'END'\n${/```yaml\n(.*?)```/s.exec(page)?.[1]}END`);
   const inLogin = (line: string) =>
     members[0].run(['runuser', '-l', 'ada', '-c', line], { timeoutMs: 600_000 });
-  const output = await guide.follow(
+  const output = await followDocs(
     'Run a web service',
     line => (line.startsWith('curl') ? shellOn(laptop, '/root') : inLogin)(line),
     {
       values: { atlas: lab.host('node-b').ip },
     },
   );
-  guide.assertFinished();
   assert.match(output, /^hello$/m);
   assert.match(output, /^ada\/web +ada +tailnet +node-.:30080/m);
   assert.doesNotMatch(output, /level=|WARN/);

@@ -5,7 +5,7 @@ import { after } from 'node:test';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
 import { untilOutput } from '../../harness/cluster/observe.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { K3sCluster, kubectl, untilRoles } from '../../harness/k3s/k3s-cluster.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
 import { jobText, submit, untilJob } from '../../harness/slurm/slurm-queue.ts';
@@ -13,7 +13,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const test = testUnless(missingForK3s() ?? missingForServices(), 900_000);
-const guide = new Guide('faults/k3s/shares.test.ts');
 const cluster = new K3sCluster({});
 after(() => cluster.stop());
 
@@ -74,7 +73,7 @@ test('a job has all the memory that it can get, so a large pod waits', async () 
 
 test('a larger share reaches the pods only after the job has ended', async () => {
   const shell = shellOn(cluster.first, '/root');
-  const output = await guide.follow('Divide machines between jobs and pods', shell, {
+  const output = await followDocs('Divide machines between jobs and pods', shell, {
     values: { atlas: 'node-a' },
   });
   assert.match(output, /^shares +system: \d+ MiB\n +logins: \d+ MiB\n +pods: \d cores?, 8192 MiB\n +jobs: /m);
@@ -89,7 +88,6 @@ test('a larger share reaches the pods only after the job has ended', async () =>
   await untilOffers(8192);
   await untilKube('get pod big', /Running/);
   await untilKube('get pods -n kube-system', /nvidia-device-plugin.*Running/);
-  guide.assertFinished();
 });
 
 /** Keeps the old size of the node in the API, as on a busy machine, where kubelet admits its pods before it has posted the new size. */

@@ -7,7 +7,7 @@ import * as layout from '../../../deploy/image/layout.ts';
 import { makeSettingsPartition } from '../../../deploy/image/settings-partition.ts';
 import { ownArchitecture } from '../../../deploy/package/architectures.ts';
 import { must } from '../../harness/command.ts';
-import { Guide, type Shell, shellOn } from '../../harness/guide.ts';
+import { followDocs, type Shell, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { Lab } from '../../harness/lab/lab.ts';
 import { missingFor, missingForLab } from '../../harness/lab/requirements.ts';
@@ -16,7 +16,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 import { canary, LoopDisk, missingForLoop } from '../../unit/boot/install/loop-disk.ts';
 
 const test = testUnless(missingForLoop() ?? missingForLab() ?? missingFor({ make: 'make', mcopy: 'mtools' }));
-const guide = new Guide('faults/package/stick.test.ts');
 const root = join(import.meta.dirname, '../../..');
 const rootMib = 16;
 
@@ -50,9 +49,9 @@ test('a stick gets the settings and the cluster key, and the key can be replaced
     mkdirSync(join(checkout, name), { recursive: true });
   makeImage(join(checkout, `dist/${layout.imageNameOf(ownArchitecture)}.raw`), join(checkout, 'system'));
   writeFileSync(join(checkout, 'lab/node.yaml'), 'tags: {site: north}\n');
-  await guide.follow('make cluster-key usb SETTINGS=lab WITH_KEY=1', shell);
+  await followDocs('make cluster-key usb SETTINGS=lab WITH_KEY=1', shell);
   const values = { '/dev/sdX': stick.path, '/dev/sdX4': `${stick.path}p4` };
-  await guide.follow('deploy/image/write-usb /dev/sdX', shellWith(stick, checkout), { values });
+  await followDocs('deploy/image/write-usb /dev/sdX', shellWith(stick, checkout), { values });
   must('partx', ['--update', stick.path]);
   for (const file of ['cluster.key', 'lab/node.yaml']) {
     const onStick = must('mtype', ['-i', `${stick.path}p3`, `::/${file.split('/').at(-1)}`]);
@@ -65,9 +64,9 @@ test('a stick gets the settings and the cluster key, and the key can be replaced
     const [member] = lab.hosts as [Host];
     member.writeFile(member.paths.clusterKey, canary, { mode: 0o600 });
     const onMember = shellOn(member, '/');
-    await guide.follow('mount /dev/sdX4 /mnt', onMember, { values });
-    await guide.follow('install -m 600 /etc/clusteros/cluster.key /mnt/etc/clusteros/', onMember);
-    await guide.follow('umount /mnt', onMember);
+    await followDocs('mount /dev/sdX4 /mnt', onMember, { values });
+    await followDocs('install -m 600 /etc/clusteros/cluster.key /mnt/etc/clusteros/', onMember);
+    await followDocs('umount /mnt', onMember);
   } finally {
     await lab.stop();
   }
@@ -78,9 +77,7 @@ test('the documented commands install the system', async t => {
   const disk = new LoopDisk();
   t.after(() => disk.remove());
   const values = { '/dev/nvme0n1': disk.path };
-  await guide.follow('Install a machine to its disk', shellWith(disk, root), { values });
+  await followDocs('Install a machine to its disk', shellWith(disk, root), { values });
   const key = disk.look(folder => readFileSync(`${folder}/etc/clusteros/cluster.key`, 'utf8'));
   assert.equal(key, canary);
 });
-
-test('no documented command was left out', () => guide.assertFinished());

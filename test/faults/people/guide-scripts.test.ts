@@ -7,11 +7,10 @@ import { type People, startLab } from '../../harness/cluster/people.ts';
 import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
-import { Guide, replaced, shellOn } from '../../harness/guide.ts';
+import { followDocs, replaced, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 
 const step = journey();
-const guide = new Guide('faults/people/guide-scripts.test.ts');
 const scripts = new URL('../../harness/fixtures/guides/', import.meta.url);
 let people: People;
 
@@ -28,7 +27,7 @@ step('a lab has a card and some modules', async () => {
     packages: [...loginPackages, 'python3-torch'],
     prepare: async host => host.name === 'node-c' && giveCards(host, [cards.t4]),
   });
-  await guide.follow('Offer modules', shellOn(people.a, '/root'));
+  await followDocs('Offer modules', shellOn(people.a, '/root'));
   await asRoot(
     people.a,
     `cd /cluster; echo 'setenv("CC", "gcc")' >modules/gcc.lua; touch modules/openmpi.lua
@@ -40,7 +39,6 @@ mkdir -p software/aligner-2.1/bin; printf '#!/bin/sh\\necho aligned\\n' | instal
       replaced(readFileSync(new URL(name, scripts), 'utf8'), siteNames),
     );
   await ada('cp /opt/guides/* .');
-  guide.assertFinished();
 });
 
 step('an array works in $SLURM_TMPDIR with python', async () => {

@@ -29,12 +29,11 @@ import { exec } from '../../harness/exec.ts';
 import { firstJobs, serverHeadings } from '../../harness/first-jobs.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
-import { Guide, replaced, shellOn } from '../../harness/guide.ts';
+import { followDocs, replaced, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 
 const step = journey(missingForBrowser());
-const guide = new Guide('faults/people/notebooks.test.ts');
 let people: People;
 let browser: Browser;
 let scene: Scene;
@@ -135,12 +134,11 @@ step('nobody can sign in until the administrator allows the network', async () =
   await asRoot(a, 'clusterctl user access allow 10.9.9.0/24');
   await untilOutput(outside, connect, /^b''/);
   const values = { '192.168.1.0/24': `${outside.ip}/32` };
-  await guide.follow('Open the page without Tailscale', shellOn(a, '/root'), { values });
-  await guide.follow('clusterctl user access disallow NETWORK', shellOn(a, '/root'), {
+  await followDocs('Open the page without Tailscale', shellOn(a, '/root'), { values });
+  await followDocs('clusterctl user access disallow NETWORK', shellOn(a, '/root'), {
     values: { NETWORK: '10.9.9.0/24' },
   });
-  await guide.follow('clusterctl user sign-in', script => a.run(['runuser', '-l', 'ada', '-c', script]));
-  guide.assertFinished();
+  await followDocs('clusterctl user sign-in', script => a.run(['runuser', '-l', 'ada', '-c', script]));
   const stranger = await visit('', `http://${a.ip}:745/`);
   await until(stranger.page, '#waiting', 'clusterctl user sign-in');
   for (const name of ['me', 'jobs', 'history', 'notebooks'])

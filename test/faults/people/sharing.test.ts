@@ -10,11 +10,10 @@ import { configureLine } from '../../harness/configure.ts';
 import { exec } from '../../harness/exec.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForSoak() ?? missingForBrowser());
-const guide = new Guide('faults/people/sharing.test.ts');
 let people: People;
 after(() => people?.lab.stop());
 
@@ -132,7 +131,7 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
   const early = (
     await bob('sbatch --parsable --account=elsewhere --begin=now+1hour -o /dev/null --wrap true 2>/dev/null')
   ).trim();
-  t.diagnostic(await guide.follow('Share the cluster fairly', shellOn(a, '/root')));
+  t.diagnostic(await followDocs('Share the cluster fairly', shellOn(a, '/root')));
   const [first] = JSON.parse(await bob('clusterctl user usage -o json'));
   assert.ok(
     first.user === 'ada' && first.gpuHours > 0 && first.coreHours > first.gpuHours,
@@ -205,9 +204,10 @@ test('a job runs under an account that the lab has given its user, and otherwise
 });
 
 test('the lab can change how many jobs a user may have', async () => {
-  const command = 'sacctmgr modify qos normal set MaxSubmitJobsPerUser=NUMBER';
   const confirming = (line: string) => shellOn(people.a, '/root')(`echo y | ${line}`);
-  await guide.follow(command, confirming, { values: { NUMBER: '100' } });
+  await followDocs('sacctmgr modify qos normal set MaxSubmitJobsPerUser=NUMBER', confirming, {
+    values: { NUMBER: '100' },
+  });
   await untilOutput(people.a, 'scontrol show assoc_mgr flags=qos', /MaxSubmitJobsPU=100\b/);
   const { text } = await people.login('ada', people.a, 'sbatch -H --array=1-101 --wrap true');
   assert.match(text, /QOSMaxSubmitJobPerUserLimit/);
@@ -226,7 +226,7 @@ test('a job that asks for mail gets a warning or a notification, and a lost lead
   const submit = 'sbatch --mail-type=END -J train -o /dev/null --wait --wrap true';
   assert.match(await ada(submit), /no mail will be sent/);
   a.writeFile('/root/webhook.txt', `${await startWebhook(outside)}\n`);
-  await guide.follow('Get notifications', shellOn(a, '/root'));
+  await followDocs('Get notifications', shellOn(a, '/root'));
   assert.doesNotMatch(await ada(submit), /no mail/);
   await untilOutput(outside, 'cat /root/messages', /"job".*ada: .*train.*COMPLETED/);
   assert.doesNotMatch(
@@ -252,7 +252,7 @@ test('a workstation takes no jobs while its owner is active, and a laptop gives 
   const host = await controllerOf(lab);
   host.writeFile('/usr/local/bin/loginctl', loginctl, { mode: 0o755 });
   host.writeFile('/run/seated', '');
-  await guide.follow('Add a workstation or a laptop', shellOn(a, '/root'), { values: { atlas: host.name } });
+  await followDocs('Add a workstation or a laptop', shellOn(a, '/root'), { values: { atlas: host.name } });
   await untilNode(a, host.name, /drained .*its owner is using it/);
   await untilStatus(a, /HEALTHY.*its owner is using it/s);
   await exec(host, 'rm /run/seated');
@@ -263,7 +263,6 @@ test('a workstation takes no jobs while its owner is active, and a laptop gives 
     'clusterctl service show slurm',
     new RegExp(`^controller +(?!${host.name})\\S+ +ready`, 'm'),
   );
-  guide.assertFinished();
 });
 
 test('a laptop takes no jobs on battery, is no spare voter, and can leave without an alarm', async () => {

@@ -9,7 +9,7 @@ import { rebootingShell } from '../../harness/cluster/rebooting-shell.ts';
 import { startCluster, usualLab } from '../../harness/cluster/start.ts';
 import { configureCommand } from '../../harness/configure.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide } from '../../harness/guide.ts';
+import { followDocs } from '../../harness/guide.ts';
 import { journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -18,7 +18,6 @@ import { ownSlurmFile, ownSlurmNeeds } from '../../harness/slurm/own-slurm.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
 
 const step = journey(missingForSoak());
-const guide = new Guide('faults/slurm/patches.test.ts');
 let lab: Lab;
 let login: Host;
 let worker: Host;
@@ -102,8 +101,7 @@ step("doctor says that Debian's SLURM lacks the patches, until it is replaced", 
   assert.match(await exec(first, 'clusterctl doctor'), /this SLURM lacks the security patches/);
   copyFileSync(slurm, first.outside('/root/slurm.deb'));
   const values = { atlas: first.name, 'clusteros-slurm': '--yes ./slurm.deb' };
-  await guide.follow('Replace the SLURM of the distribution', rebootingShell(lab, first), { values });
-  guide.assertFinished();
+  await followDocs('Replace the SLURM of the distribution', rebootingShell(lab, first), { values });
   await waitForHealthy(first);
   assert.doesNotMatch(await exec(first, 'clusterctl doctor'), /security patches|CVE/);
   assert.equal(await exec(first, 'srun --nodes=3 hostname | sort | xargs'), 'node-a node-b node-c\n');

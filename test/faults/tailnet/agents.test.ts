@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { membersOn, type RunningAgent, startAgent, untilCluster } from '../../harness/agents/agent-host.ts';
 import { missingForServices } from '../../harness/agents/service-cluster.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { buildTimeoutMs } from '../../harness/tailnet/limits.ts';
 import type { TailnetHost } from '../../harness/tailnet/tailnet-host.ts';
 import { TailnetLab } from '../../harness/tailnet/tailnet-lab.ts';
@@ -14,7 +14,6 @@ import { waitFor } from '../../harness/wait-for.ts';
 
 const missing = missingForTailnet() ?? missingForServices();
 const test = testUnless(missing, 240_000);
-const guide = new Guide('faults/tailnet/agents.test.ts');
 const strangersMax = 10;
 
 let tailnet: TailnetLab | undefined;
@@ -162,10 +161,9 @@ test('a member creates a key with the OAuth client stored in the cluster, and a 
   const argv = ['clusterctl', 'key', 'tailnet', 'keep-client', ...client];
   const kept = await first.host.run(argv, { input: `${secret}\n` });
   assert.equal(kept.exitCode, 0, kept.stderr);
-  await guide.follow('clusterctl key tailnet create --ttl 15m', script =>
+  await followDocs('clusterctl key tailnet create --ttl 15m', script =>
     shellOn(second.host, '/run')(`${script} > tailnet.key`),
   );
-  guide.assertFinished();
   assert.equal(second.host.readFile('/run/tailnet.key'), `${key}\n`);
   newcomer.writeSettings({
     TAILSCALE_AUTHKEY: key,

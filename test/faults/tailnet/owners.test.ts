@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { after } from 'node:test';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { assertJobOnAll, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
@@ -14,7 +14,6 @@ import { buildTools, missingForTailnet, tailscalePackage, toolsFolder } from '..
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForFleet() ?? missingForTailnet());
-const guide = new Guide('faults/tailnet/owners.test.ts');
 let world: Awaited<ReturnType<typeof startCleanMachines>>;
 let control: ControlServer;
 after(async () => {
@@ -67,8 +66,7 @@ tailscale up --accept-dns=false --login-server=${control.url} --auth-key=${await
 });
 
 step('a machine with an auth key gets the tag, and joins with the printed grants', async () => {
-  assert.match(await guide.follow('clusterctl invite grants', shellOn(world.a, '/root')), /tag:cluster/);
-  guide.assertFinished();
+  assert.match(await followDocs('clusterctl invite grants', shellOn(world.a, '/root')), /tag:cluster/);
   await grantAsPrinted();
   const key = await control.createKey({ tags: ['tag:cluster'] });
   await succeeds(world.b, `export TAILSCALE_AUTHKEY=${key}; ${await invite()}`);

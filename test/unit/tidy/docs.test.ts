@@ -4,7 +4,13 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { documentedCommands, notRun, runBy, taskPages, testOf } from '../../harness/documented-commands.ts';
+import {
+  documentedCommands,
+  entryOf,
+  followed,
+  notRun,
+  taskPages,
+} from '../../harness/documented-commands.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
 import { commandsIn as subcommandsIn } from './reference-text.ts';
 
@@ -101,17 +107,10 @@ for (const page of pages)
   });
 
 test('every command on the pages by task is run by a test, or is listed with a reason', () => {
-  const left = documentedCommands.filter(each => testOf(each) === undefined).map(({ line }) => line);
+  const left = documentedCommands.filter(each => entryOf(each) === undefined).map(({ line }) => line);
   assert.deepEqual(new Set(left), new Set(Object.keys(notRun)), 'update test/harness/documented-commands.ts');
-  for (const [file, entries] of Object.entries(runBy)) {
-    const source = read(`test/${file}`);
-    assert.ok(source.includes(`new Guide('${file}')`) && source.includes('guide.assertFinished()'), file);
-    for (const entry of entries) {
-      const own = documentedCommands.filter(({ line, task }) => entry === line || entry === task);
-      assert.ok(own.map(testOf).includes(file), `the documentation has no commands for "${entry}"`);
-      assert.ok(source.includes(entry), `${file} does not run "${entry}"`);
-    }
-  }
+  const used = new Set(documentedCommands.map(entryOf));
+  assert.deepEqual([...followed.difference(used)], [], 'the documentation has no commands for these');
 });
 
 test('every "make" target in the documentation exists', () => {

@@ -16,14 +16,13 @@ import {
 } from '../../harness/disk/disk-machine.ts';
 import { diskImage, ensureImage, manifest, missingForUefi } from '../../harness/disk/image.ts';
 import { installTimeoutMs, packagesMib, stickMib, targetMib } from '../../harness/disk/limits.ts';
-import { Guide } from '../../harness/guide.ts';
+import { followDocs } from '../../harness/guide.ts';
 import { makeDisk as makeTreeDisk } from '../../harness/image/ext4-disk.ts';
 import { type WatchedFolder, watchedFolder } from '../../harness/image/janitor.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForUefi();
 const test = testUnless(missing);
-const guide = new Guide('vm/disk/install.test.ts');
 let folder: WatchedFolder;
 /** Identity of the system on the stick. The installed system must have a different one. */
 const ofStick = { machineId: '', hostKey: '' };
@@ -79,10 +78,9 @@ test('the installer refuses to erase the stick that it runs from, and installs t
     const list = await machine.must('cluster-os-install --list');
     assert.match(list, /serial TARGET.*: blank/);
 
-    const output = await guide.follow('cluster-os-install --auto --yes', script =>
+    const output = await followDocs('cluster-os-install --auto --yes', script =>
       machine.run(['sh', '-c', script], { timeoutMs: installTimeoutMs }),
     );
-    guide.assertFinished();
     assert.match(output, /is ready\. Run "poweroff", remove the stick/);
     assert.equal(output.includes('canary'), false);
     assert.doesNotMatch(output, /rejected the boot entry/);

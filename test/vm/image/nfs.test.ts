@@ -5,7 +5,7 @@ import { after, before } from 'node:test';
 import { exitCode } from '../../../src/cli/exit.ts';
 import { clusterctl, installAgents, until, untilHealthy } from '../../harness/cluster/agent-service.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import { clusterTimeoutMs } from '../../harness/image/limits.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
 import type { RackMachine } from '../../harness/image/rack.ts';
@@ -15,7 +15,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForImage();
 const test = testUnless(missing);
-const guide = new Guide('vm/image/nfs.test.ts');
 
 let rack: Rack;
 let member: RackMachine;
@@ -46,7 +45,7 @@ test('a job writes to a home folder on the NFS server', async () => {
   await installAgents([member]);
   await untilHealthy(member);
   // On an emulated processor, these two commands may time out before the change is complete.
-  await guide.follow('clusterctl home set fs1:/export/lab', shellOn(member, '/root', `${programsPath}/bin`), {
+  await followDocs('clusterctl home set fs1:/export/lab', shellOn(member, '/root', `${programsPath}/bin`), {
     values: { fs1: server.ip },
     mayExitWith: exitCode.timedOut,
   });
@@ -75,5 +74,4 @@ test('the job waits while the NFS server is off, and the agent keeps responding'
   await until(member, { what: 'the job to write more lines' }, async () => (await lines()) > before + 2);
   assert.match(await exec(member, ['squeue', '--noheader', '--format=%T']), /^RUNNING$/m);
   await untilHealthy(member);
-  guide.assertFinished();
 });

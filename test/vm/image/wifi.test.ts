@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { until } from '../../harness/cluster/agent-service.ts';
 import { exec } from '../../harness/exec.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
+import { followDocs, shellOn } from '../../harness/guide.ts';
 import {
   authorityFile,
   installAccessPoint,
@@ -27,7 +27,6 @@ import { testUnless } from '../../harness/test-unless.ts';
 
 const missing = missingForTailnetImage();
 const test = testUnless(missing);
-const guide = new Guide('vm/image/wifi.test.ts');
 const { wpa2, other, enterprise } = networks;
 const settingsFile = '/etc/clusteros/wifi.env';
 const first = `WIFI_COUNTRY=DE\nWIFI_SSID=${wpa2.ssid}\nWIFI_KEY=${wpa2.key}\n`;
@@ -111,9 +110,9 @@ test('WiFi settings with a wrong key are rolled back automatically', async () =>
 test('WiFi settings that work are kept', async () => {
   const text = `WIFI_COUNTRY=DE\nWIFI_SSID=${other.ssid}\nWIFI_KEY=${other.key}\n`;
   await machine.writeFile('/root/new.env', text, { mode: 0o600 });
-  await guide.follow('node-agent wifi set --file new.env --dry-run', shellOn(machine, '/root'));
+  await followDocs('node-agent wifi set --file new.env --dry-run', shellOn(machine, '/root'));
   assert.equal(await settingsNow(), first);
-  const output = await guide.follow('node-agent wifi set --file new.env', shellOn(machine, '/root'));
+  const output = await followDocs('node-agent wifi set --file new.env', shellOn(machine, '/root'));
   assert.match(output, /^kept the new WiFi settings: /m);
   assert.equal(await settingsNow(), text);
   assert.equal((await seatOf(machine))?.ssid, other.ssid);
@@ -141,12 +140,11 @@ test('a WiFi card reconnects after it has been unplugged and plugged in again', 
 
 test('the WiFi card disconnects when its settings file is removed', async () => {
   await exec(machine, ['rm', settingsFile]);
-  await guide.follow('node-agent wifi apply', shellOn(machine, '/root'));
+  await followDocs('node-agent wifi apply', shellOn(machine, '/root'));
   await until(machine, { what: 'the WiFi card to disconnect' }, async () => {
     return /^Not connected/.test((await machine.run(['iw', 'dev', 'wlan0', 'link'])).stdout);
   });
   assert.equal(await exec(machine, ['ls', '/etc/netplan']), '50-clusteros-wired.yaml\n');
   const supplicant = await machine.run(['systemctl', 'is-active', 'netplan-wpa-wlan0.service']);
   assert.equal(supplicant.stdout, 'inactive\n');
-  guide.assertFinished();
 });
