@@ -2,7 +2,7 @@
 
 /** The agent's environment must have this very sentence, so that no lab turns it on by accident. */
 export const shortWaits = {
-  variable: 'CLUSTEROS_SHORT_WAITS',
+  variable: 'TEST_SHORT_WAITS',
   value: 'this-is-a-test-and-may-lose-data',
 } as const;
 

@@ -77,6 +77,7 @@ export const killed = (host: Host, pattern: string) =>
 /** Not a fault, but injected like one: restarts the agents with a tenth of their long waits (src/model/time-scale.ts). */
 export function hurry(...hosts: readonly Host[]): Fault {
   const dropIn = '/etc/systemd/system/node-agent.service.d/short-waits.conf';
+  const write = `install -D -m 644 /dev/stdin ${dropIn}; sync ${dropIn}`;
   const restart = 'systemctl daemon-reload; systemctl restart node-agent';
   const settings = `[Service]\\nEnvironment=${shortWaits.variable}=${shortWaits.value}\\n`;
   const proof = `grep -qz ^${shortWaits.variable}= /proc/$(systemctl show --value --property=MainPID node-agent)/environ`;
@@ -86,8 +87,8 @@ export function hurry(...hosts: readonly Host[]): Fault {
   };
   return {
     name: `short waits on ${namesOf(hosts)}`,
-    cause: () => onEach(`printf '${settings}' | install -D -m 644 /dev/stdin ${dropIn}; sync ${dropIn}`),
+    cause: () => onEach(`printf '${settings}' | ${write}`),
     hasHappened: async () => (await each(hosts, host => succeeds(host, proof))).every(Boolean),
-    cure: () => onEach(`rm -f ${dropIn}; sync ${dropIn.replace(/[^/]+$/, '')}`),
+    cure: () => onEach(`printf '' | ${write}`),
   };
 }

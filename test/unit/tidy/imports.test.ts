@@ -169,7 +169,7 @@ test('only the model parses stored settings, and all other code gets them as typ
 });
 
 test('Raft knows nothing of upgrades or services', () => {
-  const named = /^src\/model\/(state\/(?!upgrade|drains)[\w-]+|limits)\.ts$/;
+  const named = /^src\/model\/(state\/(?!upgrade|drains)[\w-]+|limits|time-scale)\.ts$/;
   assert.deepEqual(
     edges.filter(
       ([from, to]) => from.startsWith('src/election/') && to.startsWith('src/model/') && !named.test(to),
