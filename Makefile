@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: serve demo demo-stop test test-unit test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
+.PHONY: serve demo demo-stop test test-unit caches test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 .DEFAULT_GOAL := help
@@ -31,20 +31,22 @@ test: node_modules/.installed
 test-unit: node_modules/.installed
 	@$(NODE) test/run.ts --suite unit --only "$$ONLY"
 
-# Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one. Takes about 50 minutes. Needs root and Go.
-# The first run also compiles tailscaled, a kernel and k3s, which takes about an hour. A journey that cannot run counts as failed.
-# SLICE=HEAD runs those that CI runs for that commit.
+# Compile the programs that the tests keep in ~/.cache/clusteros, such as a kernel, k3s, Tailscale and SLURM. Takes up to two hours, once.
+# ONLY=kernel,k3s compiles these. The targets below compile what they lack. Needs root and Go.
+caches: node_modules/.installed
+	@$(NODE) test/harness/caches.ts "$$ONLY"
+
+# Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one. Needs root and Go. A journey that cannot
+# run counts as failed. IF_CACHED=1 compiles nothing, and leaves out the journeys that lack a cache.
 test-e2e: node_modules/.installed
-	@$(NODE) test/run.ts --suite e2e --only "$$ONLY" --slice "$$SLICE"
+	@$(NODE) test/run.ts --suite e2e --only "$$ONLY" $(if $(IF_CACHED),--if-cached)
 
-# Break machines, networks and disks under the real programs, and run the simulator with all seeds. Takes hours; ONLY=slurm,home runs
-# these folders of test/faults. SLICE=HEAD runs the ten minutes of them that CI runs for that commit, first those of the areas that
-# were changed since BASE (origin/main). Needs root and Go.
+# Break machines, networks and disks under the real programs, and run the simulator with all seeds. ONLY=slurm,copies runs these folders of
+# test/faults, and ROW='TEXT' the rows with that text in their titles. Needs root and Go. A test that cannot run counts as failed.
 test-faults: node_modules/.installed
-	@$(NODE) test/run.ts --suite faults --only "$$ONLY" --slice "$$SLICE"
+	@$(NODE) test/run.ts --suite faults --only "$$ONLY" --row "$$ROW"
 
-# Boot, install and upgrade the image in virtual machines, and run pods there. Takes hours without KVM; ONLY=disk runs that folder of
-# test/vm. Needs root and Go.
+# Boot, install and upgrade the image in virtual machines. Takes hours without KVM; ONLY=release runs that file of test/vm. Needs root and Go.
 test-vm: node_modules/.installed
 	@$(NODE) test/run.ts --suite vm --only "$$ONLY"
 

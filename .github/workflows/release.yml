@@ -13,8 +13,19 @@ jobs:
       name: ci
       # Unlike .ci/run, this has the time to compile k3s, so no journey is left out.
       command: make test test-e2e
+  faults:
+    uses: ./.github/workflows/faults.yml
+  boot:
+    strategy:
+      fail-fast: false
+      matrix:
+        file: [boot-chain, import-settings, install, kernel-fallback, release, stick, wifi]
+    uses: ./.github/workflows/test.yml
+    with:
+      name: vm-${{ matrix.file }}
+      command: make test-vm ONLY=${{ matrix.file }}
   release:
-    needs: test
+    needs: [test, faults, boot]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:

@@ -12,7 +12,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.command && 240 || 90 }}
+    timeout-minutes: ${{ inputs.command && 360 || 90 }}
     # The tests create network namespaces, control groups and loop devices. An overlay cannot keep its changes on the container's own one.
     container:
       image: debian:13
@@ -35,10 +35,13 @@ jobs:
             ~/.cache/clusteros/builds
             ~/.cache/clusteros/k3s
             ~/.cache/clusteros/kernel
+            ~/.cache/clusteros/slurm
             ~/.cache/clusteros/tailnet
             ~/.cache/go-build
           key: programs-${{ inputs.name || 'ci' }}-${{ github.run_id }}
           restore-keys: programs-${{ inputs.name || 'ci' }}-
+      - if: inputs.command
+        run: .ci/install
       - run: ${{ inputs.command || '.ci/run' }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -1,36 +1,45 @@
-// Runs test files and other checks for test/run.ts, and counts the results.
+// Runs test files for test/run.ts, and counts the results.
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 
-export const results = { passed: 0, failed: 0, skipped: [] as string[] };
-/** The start of each failed test's error, for the summary. CI may keep only the end of the output. */
-export const errors: string[] = [];
+export const results = {
+  passed: 0,
+  skipped: [] as string[],
+  /** The start of each error, for the summary. CI may keep only the end of the output. */
+  errors: [] as string[],
+};
 const errorLinesKept = 6;
 
-export function count(name: string, ok: boolean): void {
-  console.log(`${ok ? '✔' : '✖'} ${name}`);
-  results[ok ? 'passed' : 'failed'] += 1;
+function fail(name: string, reason: string): void {
+  const error = `error in "${name}": ${reason}`;
+  // The reporter prints errors only after the last file.
+  console.log(error);
+  results.errors.push(error.trim().split('\n', errorLinesKept).join('\n'));
 }
 
-/** Builds something before the tests start, so that it does not count towards their time limits. A failure counts as a failed test. */
-export async function prepare(what: string, build: () => unknown): Promise<void> {
-  console.log(`\n== ${what}`);
+/** Counts something that is no test file. */
+export function count(name: string, failure: string | undefined): void {
+  console.log(`${failure === undefined ? '✔' : '✖'} ${name}`);
+  if (failure === undefined) results.passed += 1;
+  else fail(name, failure);
+}
+
+/** Builds something before the tests start, so that it does not count towards their time limits. Resolves with whether that worked. */
+export async function prepare(what: string, build: () => unknown): Promise<boolean> {
+  console.log(`== ${what}`);
   try {
     await build();
+    return true;
   } catch (error) {
-    console.log((error as Error).message);
-    count(what, false);
+    count(what, (error as Error).message);
+    return false;
   }
 }
 
-/** Number of slowest files to list after each group. */
-const slowestShown = 5;
-
-/**
- * Time limit for one test file. The longest file installs and boots a machine with each firmware, which took 46 minutes on a busy computer.
- */
+/** The longest file installs and boots a machine with each firmware, which took 46 minutes on a busy computer. */
 const fileLimitMs = 5_400_000;
 /** Time that a test file has to exit after SIGTERM. */
 const fileGraceMs = 30_000;
@@ -50,57 +59,55 @@ export function killStuckFiles(): void {
   }, 5000).unref();
 }
 
-export interface FileResult {
-  readonly file: string;
-  seconds: number;
-  /** Also true if the file has crashed outside its tests. */
-  hasFailed: boolean;
-  passed: number;
-  skipped: number;
+export interface Group {
+  /** Begins each line of the output, because groups run side by side. */
+  readonly name: string;
+  readonly files: readonly string[];
+  readonly filesAtOnce?: number;
+  /** Counts a skipped test as failed. */
+  readonly isRequired?: boolean;
+  /** Runs only the tests whose titles contain this. */
+  readonly row?: string | undefined;
 }
 
-/** Starts running test files. @returns a function that prints their results, and resolves when all files have finished */
-export function startFiles(
-  name: string,
-  files: readonly string[],
-  concurrency: number,
-): () => Promise<readonly FileResult[]> {
-  const events = run({ files: [...files], concurrency, timeout: fileLimitMs });
-  const all = files.map((file): FileResult => ({ file, seconds: 0, hasFailed: true, passed: 0, skipped: 0 }));
-  const resultOf = (path = '') => all.find(({ file }) => resolve(file) === resolve(path));
-  const startedAt = Date.now();
+/** Resolves with a line for the summary. */
+export async function runGroup({ name, files, filesAtOnce = 1, isRequired, row }: Group): Promise<string> {
+  const events = run({
+    files: [...files],
+    concurrency: filesAtOnce,
+    timeout: fileLimitMs,
+    ...(row && { testNamePatterns: new RegExp(RegExp.escape(row)) }),
+  });
+  const isFile = (title: string) => files.some(file => resolve(file) === resolve(title));
+  const startMs = performance.now();
+  const own = { passed: 0, failed: 0 };
   events.on('test:pass', ({ name: title, skip, details }) => {
-    if (details.type === 'suite') return;
-    if (skip === undefined) results.passed += 1;
-    else results.skipped.push(`${title}${typeof skip === 'string' ? `: ${skip}` : ''}`);
+    // Node reports a file in which no test has run as a test that has passed.
+    if (details.type === 'suite' || isFile(title)) return;
+    if (skip === undefined) own.passed += 1;
+    else if (isRequired) {
+      own.failed += 1;
+      fail(title, `it did not run: ${skip}`);
+    } else results.skipped.push(`${title}${typeof skip === 'string' ? `: ${skip}` : ''}`);
   });
   events.on('test:fail', ({ name: title, details }) => {
     if (details.type === 'suite') return;
-    results.failed += 1;
-    // The reporter prints errors only after the last file, which can be hours later.
-    const error = `error in "${title}": ${details.error.message}`;
-    console.log(error);
-    errors.push(error.trim().split('\n', errorLinesKept).join('\n'));
+    own.failed += 1;
+    fail(title, details.error.message);
   });
-  events.on('test:summary', ({ file, counts: { passed, skipped } }) => {
-    const result = resultOf(file);
-    if (result) Object.assign(result, { passed, skipped });
-  });
-  events.on('test:complete', ({ name: title, details }) => {
-    const result = resultOf(title);
-    if (!result) return;
-    result.seconds = Math.ceil(details.duration_ms / 1000);
-    result.hasFailed = !details.passed;
-    // The reporter keeps the order of the files, so a long file delays the results of the files that run next to it.
-    if (name === 'files' && concurrency > 1) console.log(`${title} ended after ${result.seconds} s`);
-  });
-  const report = events.compose(spec);
-  return async () => {
-    console.log(`\n== ${name}`);
-    for await (const text of report) process.stdout.write(String(text));
-    const slowest = all.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestShown);
-    const named = slowest.map(({ file, seconds }) => `${file} ${seconds} s`).join(', ');
-    console.log(`${name}: ${Math.round((Date.now() - startedAt) / 1000)} s; slowest: ${named}`);
-    return all;
+  for await (const line of createInterface(events.compose(spec))) console.log(`${name}: ${line}`);
+  results.passed += own.passed;
+  const seconds = Math.round((performance.now() - startMs) / 1000);
+  return `${own.failed > 0 ? 'FAILED' : 'PASSED'}  ${name} (${own.passed} of ${own.passed + own.failed} tests, ${seconds} s)`;
+}
+
+/** Runs groups in their order, `atOnce` at a time. Resolves with their lines for the summary. */
+export async function runGroups(groups: readonly Group[], atOnce: number): Promise<string[]> {
+  const waiting = groups.values();
+  const lines: string[] = [];
+  const lane = async () => {
+    for (const group of waiting) lines.push(await runGroup(group));
   };
+  await Promise.all(Array.from({ length: atOnce }, lane));
+  return lines;
 }

@@ -1,10 +1,10 @@
 // The earlier builds whose stored data this one must open (docs/compatibility.md), and their packages.
+import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempDisposableSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cacheFolder } from '../cache-folder.ts';
 import { must } from '../command.ts';
 import { buildTimeoutMs } from '../package/limits.ts';
-import { commitOf } from '../submission.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -17,7 +17,7 @@ export const buildsWithBackups = [...buildsWithState, '5b67e23c', '40cd1f5b'];
 
 /** Writes the files of a commit to a new folder, and makes a target there. */
 export function unpack(commit: string, folder: string, target: string): void {
-  if (commitOf(root, commit) === undefined)
+  if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0)
     throw new Error(`this clone lacks the commit ${commit}: run "git fetch --unshallow"`);
   mkdirSync(folder);
   must('git', ['archive', `--output=${folder}/source.tar`, commit], { cwd: root });

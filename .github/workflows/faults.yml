@@ -1,0 +1,34 @@
+# Runs all faults, the soaks and the mutants every week, and before a release.
+name: faults
+on:
+  schedule:
+    - cron: '17 1 * * 6'
+  workflow_dispatch:
+  workflow_call:
+permissions:
+  contents: read
+jobs:
+  faults:
+    strategy:
+      fail-fast: false
+      matrix:
+        area: [boot, consensus, copies, files, formats, harness, k3s, package, people, setup, simulation, slurm, tailnet]
+    uses: ./.github/workflows/test.yml
+    with:
+      name: faults-${{ matrix.area }}
+      command: make test-faults ONLY=${{ matrix.area }}
+  soak:
+    strategy:
+      fail-fast: false
+      matrix:
+        cluster: [plain, sites, storage]
+    uses: ./.github/workflows/test.yml
+    with:
+      name: soak-${{ matrix.cluster }}
+      # Each run has another seed, which the soak prints.
+      command: make caches ONLY=kernel,k3s && make soak CLUSTER=${{ matrix.cluster }} MINUTES=120 SEED=${{ github.run_number }}
+  mutants:
+    uses: ./.github/workflows/test.yml
+    with:
+      name: mutants
+      command: make mutants

@@ -1,0 +1,66 @@
+// The programs that the tests compile once for each computer, and keep in ~/.cache/clusteros. `make caches` runs this file.
+// usage: node test/harness/caches.ts [NAME,NAME]
+import { existsSync } from 'node:fs';
+import { buildK3s, olderK3sVersion } from './k3s/build.ts';
+import { buildControlPlane } from './k3s/control-plane.ts';
+import { helmProgram } from './k3s/helm.ts';
+import { buildRelease, isReleaseBuilt } from './k3s/release.ts';
+import { buildKernel, kernelFile } from './kernel/build.ts';
+import { installPackages, isRoot } from './lab/requirements.ts';
+import { suitePackages } from './packages.ts';
+import { lastRelease, packageOf } from './release/former-builds.ts';
+import { ownSlurmFile } from './slurm/own-slurm.ts';
+import { areToolsBuilt, buildTools } from './tailnet/tools.ts';
+
+export interface Cache {
+  /** The journeys, and the areas of test/faults, that need it. */
+  readonly neededBy: readonly string[];
+  /** Returns soon if the cache is filled. */
+  fill(): unknown;
+  /** Only for the caches of the journeys that CI may lack the time to fill. */
+  isFilled?(): boolean;
+}
+
+/** The quickest come first, so that a time limit costs the fewest tests. */
+export const caches: Readonly<Record<string, Cache>> = {
+  'last-release': { neededBy: ['upgrade', 'formats'], fill: () => packageOf(lastRelease.commit) },
+  tailscale: {
+    neededBy: ['install', 'copies', 'setup', 'tailnet'],
+    fill: buildTools,
+    isFilled: areToolsBuilt,
+  },
+  kernel: {
+    neededBy: [
+      'homes',
+      'kubernetes',
+      'limits',
+      'used-machine',
+      'copies',
+      'files',
+      'formats',
+      'harness',
+      'k3s',
+    ],
+    fill: () => buildKernel(console.log),
+    isFilled: () => existsSync(kernelFile),
+  },
+  k3s: { neededBy: ['kubernetes', 'k3s'], fill: () => buildRelease(console.log), isFilled: isReleaseBuilt },
+  slurm: { neededBy: ['setup', 'slurm'], fill: ownSlurmFile },
+  'older-k3s': { neededBy: ['k3s'], fill: () => buildK3s(console.log, olderK3sVersion) },
+  kubernetes: { neededBy: ['k3s'], fill: () => buildControlPlane(console.log) },
+  helm: { neededBy: ['k3s'], fill: helmProgram },
+};
+
+if (import.meta.main) {
+  const names = process.argv[2] ? process.argv[2].split(',') : Object.keys(caches);
+  const unknown = names.find(name => !Object.hasOwn(caches, name));
+  if (unknown !== undefined) {
+    console.error(`error: unknown cache "${unknown}": use ${Object.keys(caches).join(', ')}`);
+    process.exit(2);
+  }
+  if (isRoot()) installPackages('the caches', suitePackages.e2e ?? []);
+  for (const name of names) {
+    console.log(`== cache: ${name}`);
+    await caches[name]?.fill();
+  }
+}
