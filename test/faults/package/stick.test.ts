@@ -1,5 +1,5 @@
 // Writes a stick, updates its cluster key and installs a system with the commands of the documentation, on loop devices. The image has the
-// layout of the real image, but cannot boot. test/vm/disk tests the real image.
+// layout of the real image, but cannot boot. test/vm tests the real image.
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -8,10 +8,8 @@ import { programsPath } from '../image/programs-disk.ts';
 import type { Machine } from '../lab/machine.ts';
 import { type WaitOptions, waitFor } from '../wait-for.ts';
 
-/** A machine with systemd and the programs in /opt/clusteros/bin: a virtual machine or a host of a lab. */
-export interface ServiceMachine extends Pick<Machine, 'name' | 'ip' | 'run'> {
-  writeFile(path: string, content: string, options?: { readonly mode?: number }): void | Promise<void>;
-}
+/** A virtual machine or a host of a lab, with systemd. */
+type Asked = Pick<Machine, 'name' | 'run'>;
 
 export const agentUnit = 'node-agent.service';
 const peerPort = 7443;
@@ -42,19 +40,15 @@ const clusterKey = `${randomBytes(32).toString('base64')}\n`;
  * @param integrations as in node.yaml
  */
 export async function installAgents(
-  machines: readonly ServiceMachine[],
-  members: readonly ServiceMachine[] = machines,
+  machines: readonly Machine[],
+  members: readonly Machine[] = machines,
   integrations: object = { slurm: { enabled: true } },
 ): Promise<void> {
   const peers = members.map(({ ip }) => `${ip}:${peerPort}`);
   await Promise.all(machines.map(machine => installAgent(machine, peers, integrations)));
 }
 
-async function installAgent(
-  machine: ServiceMachine,
-  peers: readonly string[],
-  integrations: object,
-): Promise<void> {
+async function installAgent(machine: Machine, peers: readonly string[], integrations: object): Promise<void> {
   const settings = {
     name: machine.name,
     bind: `${machine.ip}:${peerPort}`,
@@ -63,10 +57,10 @@ async function installAgent(
     bootstrap: 'auto',
     integrations: { tailscale: { enabled: false }, ...integrations },
   };
-  await machine.writeFile(files.config, stringify(settings));
-  await machine.writeFile(files.clusterKey, clusterKey, { mode: 0o600 });
-  await machine.writeFile(files.unit, unitText);
-  await machine.writeFile(files.program, programText);
+  machine.writeFile(files.config, stringify(settings));
+  machine.writeFile(files.clusterKey, clusterKey, { mode: 0o600 });
+  machine.writeFile(files.unit, unitText);
+  machine.writeFile(files.program, programText);
   await exec(machine, ['systemctl', 'daemon-reload']);
   await exec(machine, ['systemctl', 'enable', agentUnit]);
   // Do not wait until the agent has started. Node can crash on an emulated processor, and systemd then restarts it.
@@ -78,7 +72,7 @@ async function installAgent(
  * call takes seconds of CPU time, which would slow down an agent that is still starting.
  * @throws Error with the last lines of the agent's log
  */
-export async function untilHealthy(machine: ServiceMachine): Promise<void> {
+export async function untilHealthy(machine: Asked): Promise<void> {
   await until(machine, { what: 'the agent to listen', timeoutMs: answerTimeoutMs }, async () => {
     return (await machine.run(['test', '-S', files.socket])).exitCode === 0;
   });
@@ -98,23 +92,21 @@ export async function untilHealthy(machine: ServiceMachine): Promise<void> {
 
 /** Like `waitFor`, but with a longer timeout for emulated processors, and with the last lines of the agent's log in the error. */
 export async function until(
-  machine: ServiceMachine,
+  machine: Asked,
   options: WaitOptions,
   look: () => Promise<boolean>,
 ): Promise<void> {
   await waitFor(look, { timeoutMs: clusterTimeoutMs, explain: () => agentLog(machine), ...options });
 }
 
-export async function clusterctl(machine: ServiceMachine, args: readonly string[], timeoutMs = runTimeoutMs) {
+export async function clusterctl(machine: Asked, args: readonly string[], timeoutMs = runTimeoutMs) {
   // The package's program comes first, where it is installed.
   const argv = ['sh', '-c', `PATH=$PATH:${programsPath}/bin exec clusterctl "$@"`, 'sh', ...args];
   // Lab hosts run the sources, and need a compile cache that they can write to.
   return await machine.run(argv, { timeoutMs, env: { NODE_COMPILE_CACHE: '/var/tmp/compile' } });
 }
 
-/** Runs a command that must succeed. Resolves with its output. */
-
-async function agentLog(machine: ServiceMachine): Promise<string> {
+async function agentLog(machine: Asked): Promise<string> {
   const argv = ['journalctl', '--unit', agentUnit, '--lines', '20', '--output', 'cat', '--no-pager'];
   const lines = (await machine.run(argv)).stdout.replace(
     /^\{.*"time":"[^T]*T([^"]*)".*"msg":"(.*)"\}$/gm,

@@ -1,7 +1,7 @@
 // Makes a lab host look like a machine of another size, to the agent and to slurmd. Only for hosts without cgroup controllers.
 
 import { exec } from '../exec.ts';
-import type { ServiceMachine } from './agent-service.ts';
+import type { Machine } from '../lab/machine.ts';
 
 export interface Size {
   readonly sockets: number;
@@ -12,7 +12,7 @@ export interface Size {
 }
 
 /** Call this before the agent starts. It lasts until the host boots again. */
-export async function giveSize(host: ServiceMachine, size: Size): Promise<void> {
+export async function giveSize(host: Machine, size: Size): Promise<void> {
   const { sockets, coresPerSocket, threadsPerCore, memoryGib } = size;
   const perSocket = coresPerSocket * threadsPerCore;
   const cpus = Array.from({ length: sockets * perSocket }, (_, cpu) => cpu);

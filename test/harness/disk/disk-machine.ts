@@ -18,25 +18,21 @@ import { ignoreLostConnection, Shell } from '../image/shell.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunOptions, type RunResult } from '../lab/machine.ts';
 import { explainFailure, machinesInUse } from '../post-mortem.ts';
-import { bootTimeoutMs, emulatedSlowdown, menuPollMs, powerOffTimeoutMs } from './limits.ts';
+import { bootTimeoutMs, menuPollMs, powerOffTimeoutMs } from './limits.ts';
 import { takePicture } from './screen.ts';
 import { clusterSlowdown, removeSlowClockFiles, withSlowClock } from './slow-clock.ts';
 
 const ovmf = '/usr/share/OVMF';
-const aavmf = '/usr/share/AAVMF';
 const codeFiles = {
   uefi: `${ovmf}/OVMF_CODE_4M.fd`,
   'secure-boot': `${ovmf}/OVMF_CODE_4M.secboot.fd`,
-  arm64: `${aavmf}/AAVMF_CODE.fd`,
 };
 /** Initial firmware variables. Those for Secure Boot contain Microsoft's keys. */
 const blankVariables = {
   uefi: `${ovmf}/OVMF_VARS_4M.fd`,
   'secure-boot': `${ovmf}/OVMF_VARS_4M.ms.fd`,
-  arm64: `${aavmf}/AAVMF_VARS.fd`,
 };
 export const firmwareFiles = [codeFiles, blankVariables].flatMap(of => [of.uefi, of['secure-boot']]);
-export const arm64FirmwareFiles = [codeFiles.arm64, blankVariables.arm64];
 export type Firmware = 'bios' | keyof typeof codeFiles;
 
 export interface MachineDisk {
@@ -75,7 +71,6 @@ export interface DiskMachineOptions {
   readonly hasSlowClock?: boolean;
   /** Memory in MiB. Default: enough for SLURM and an agent. */
   readonly memoryMib?: number;
-  readonly processors?: number;
   /** A kernel that QEMU starts itself, for a disk without a boot loader. The clock of such a machine is never slowed down. */
   readonly kernel?: { readonly file: string; readonly initrd: string; readonly arguments: string };
   /** Adds a network card with DHCP that reaches only this port of this computer's loopback interface, at {@link controlAddress}. */
@@ -240,13 +235,11 @@ export class DiskMachine {
     const door = `d /root/.ssh 0700 root root - -\nf+ /root/.ssh/authorized_keys 0600 root root - ${key}\n`;
     const card = (netdev: string, address: string) => `virtio-net-pci,netdev=${netdev},mac=${address}`;
     return [
-      ...(firmware === 'arm64'
-        ? ['qemu-system-aarch64', '-machine', 'virt', '-accel', 'tcg,thread=multi', '-cpu', 'cortex-a72']
-        : ['qemu-system-x86_64', '-machine', `q35${isSecure ? ',smm=on' : ''}`, ...acceleration()]),
+      ['qemu-system-x86_64', '-machine', `q35${isSecure ? ',smm=on' : ''}`, ...acceleration()],
       ...(isSecure ? ['-global', 'driver=cfi.pflash01,property=secure,value=on'] : []),
       ...(firmware === 'bios' ? [] : firmwareDrives(codeFiles[firmware], this.#file('variables'))),
       // With two emulated processors, Linux sometimes panics when one of them runs code that the other has just patched.
-      ['-smp', String(this.#options.processors ?? 1)],
+      ['-smp', '1'],
       ['-m', String(memoryMib)],
       '-nodefaults',
       ['-display', 'none'],
@@ -287,10 +280,8 @@ function cableTo(controlPort: number): readonly string[] {
   ];
 }
 
-function slowdownOf({ firmware, wire, kernel, hasSlowClock }: DiskMachineOptions): number {
-  // An arm64 machine is emulated even if KVM works.
-  if (firmware === 'arm64') return emulatedSlowdown;
-  return hasSlowClock || (wire && !kernel) ? clusterSlowdown : 1;
+function slowdownOf({ hasSlowClock }: DiskMachineOptions): number {
+  return hasSlowClock ? clusterSlowdown : 1;
 }
 
 function firmwareDrives(code: string, variables: string): readonly string[] {

@@ -40,9 +40,14 @@ export function flash({
   // The folder does not exist yet if the test has built its own image.
   mkdirSync(dirname(diskImage), { recursive: true });
   const kept = (what: string) => join(dirname(diskImage), `${firmware}-${uuid.slice(-4)}.${what}`);
-  // The emulated arm64 machine has no screen.
-  const picture = firmware === 'arm64' ? {} : { menuPicture: kept('menu.png') };
-  const machine = new DiskMachine({ folder, name: 'machine', firmware, uuid, disks, ...picture });
+  const machine = new DiskMachine({
+    folder,
+    name: 'machine',
+    firmware,
+    uuid,
+    disks,
+    menuPicture: kept('menu.png'),
+  });
   return {
     machine,
     async remove() {

@@ -29,20 +29,7 @@ export const installTimeoutMs = 1_800_000;
  * database alone has taken four minutes.
  */
 export const clusterTimeoutMs = 900_000;
-/** Timeout in milliseconds from the end of the boot until three machines run a job together. This took up to 650 s on two processors. */
-export const threeTimeoutMs = 900_000;
-/** Size of a cloud-init seed disk in MiB. It holds two small files. */
-export const seedMib = 2;
 /** Timeout in milliseconds of a short job on an idle node. */
 export const jobTimeoutMs = 120_000;
 /** Size in MiB of a disk for Debian packages. The ClusterOS packages need 41 MiB; the packages of the kernel, GRUB and shim need 112 MiB. */
 export const packagesMib = 192;
-/** Disk size in MiB of a machine that runs Kubernetes. k3s unpacks 400 MiB, and kubelet starts no pods if the disk is almost full. */
-export const kubernetesDiskMib = 8192;
-/** Memory in MiB of a machine that runs Kubernetes. A Kubernetes server alone needs 1 GiB. */
-export const kubernetesMemoryMib = 5120;
-/**
- * Timeout in milliseconds of each Kubernetes step on two emulated machines. k3s takes minutes to start, and the pods of a lost node are
- * replaced only after a minute.
- */
-export const kubernetesTimeoutMs = 1_500_000;

@@ -2,7 +2,7 @@
 // The method is called time dilation (Gupta et al., "To Infinity and Beyond: Time-Warped Network Emulation", NSDI 2006).
 //
 // Emulation is ten to fifty times slower than a real processor. At normal clock speed, heartbeats and health checks alone can use all of
-// the CPU time, so leases expire and a cluster never settles. An arm64 machine is even slower: systemd stops waiting for its disks.
+// the CPU time, so leases expire and a cluster never settles.
 import { existsSync, rmSync } from 'node:fs';
 import { isEmulated } from '../image/requirements.ts';
 import { emulatedSlowdown } from './limits.ts';

@@ -1,6 +1,7 @@
 // Gives a lab host or a virtual machine stand-ins for GPUs.
-import type { ServiceMachine } from '../cluster/agent-service.ts';
+
 import { exec } from '../exec.ts';
+import type { Machine } from '../lab/machine.ts';
 import { failures, machineWith, type RecordedCard } from './recorded.ts';
 
 /** Like the real program, it creates the device files if it may. /run/gpu-fault makes it fail, and /run/gpu-clients has its processes. */
@@ -18,7 +19,7 @@ esac
 
 /** Call this before the agent starts. NVIDIA's device files do not exist until the first use. */
 export async function giveCards(
-  host: ServiceMachine,
+  host: Machine,
   all: readonly RecordedCard[],
   hasDriver = true,
 ): Promise<void> {

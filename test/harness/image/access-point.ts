@@ -1,8 +1,9 @@
 // Adds a simulated WiFi card and access point to a machine, using the kernel module mac80211_hwsim. The access point starts when a test
 // loads the module. It moves the machine's third network card to a separate network namespace. After that, the machine can reach the
 // control server only over WiFi.
+
+import type { DiskMachine } from '../disk/disk-machine.ts';
 import { writeInto } from './installed.ts';
-import type { RackMachine } from './rack.ts';
 
 export const networks = {
   wpa2: { ssid: 'lab of ours', key: 'correct horse $battery' },
@@ -105,7 +106,7 @@ export function installAccessPoint(tree: string): void {
 }
 
 /** Simulates plugging in a WiFi card. This also starts the access point. */
-export async function plugCard(machine: RackMachine): Promise<void> {
+export async function plugCard(machine: DiskMachine): Promise<void> {
   const { exitCode, stderr } = await machine.run(['modprobe', 'mac80211_hwsim']);
   if (exitCode !== 0) throw new Error(`could not load the module mac80211_hwsim: ${stderr}`);
 }
@@ -114,7 +115,7 @@ export async function plugCard(machine: RackMachine): Promise<void> {
  * Returns the SSID that the WiFi card is connected to, and the card's IP address; undefined if the card is not connected or has no address.
  */
 export async function seatOf(
-  machine: RackMachine,
+  machine: DiskMachine,
 ): Promise<{ readonly ssid: string; readonly ip: string } | undefined> {
   const link = (await machine.run(['iw', 'dev', 'wlan0', 'link'])).stdout;
   const address = (await machine.run(['ip', '-4', '-o', 'address', 'show', 'dev', 'wlan0'])).stdout;

@@ -17,7 +17,6 @@ export type Release = RootRecipe['release'];
 const recipeOf = (release: Release): RootRecipe => ({
   name: `bare-${release}`,
   release,
-  keepsTree: true,
   packages: [
     ...commonPackages,
     // The smaller linux-image-cloud-amd64 has no WiFi drivers.
@@ -50,7 +49,7 @@ export async function bareRoot(
   folder: string,
   release: Release,
   install: (tree: string) => void,
-): Promise<MachineRoot> {
+): Promise<MachineRoot & { readonly disk: string }> {
   const root = await machineRoot(recipeOf(release));
   const tree = `${folder}/${release}.tree`;
   mkdirSync(tree, { recursive: true });

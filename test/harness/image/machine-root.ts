@@ -3,10 +3,8 @@
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { storagePackages } from '../../../src/model/home.ts';
 import { build } from './build.ts';
-import { makeDisk } from './ext4-disk.ts';
-import { rootBuildTimeoutMs, rootDiskMib } from './limits.ts';
+import { rootBuildTimeoutMs } from './limits.ts';
 import { programsLabel, programsPath } from './programs-disk.ts';
 
 export interface RootRecipe {
@@ -16,10 +14,6 @@ export interface RootRecipe {
   readonly packages: readonly string[];
   /** Shell commands that mmdebstrap runs with the path of the root file system as $1. */
   readonly customizations: readonly string[];
-  /** The size of the disk; by default `rootDiskMib`. */
-  readonly diskMib?: number;
-  /** Keep the unpacked files instead of a disk, so that a test can add files to a copy before the first boot. */
-  readonly keepsTree?: boolean;
 }
 
 export const commonPackages = [
@@ -52,35 +46,6 @@ export const commonCustomizations = [
   'chroot "$1" systemctl --quiet mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer fstrim.timer',
 ];
 
-/** Root disk for machines that run SLURM and get their network settings from the kernel command line. */
-export const slurmMachine: RootRecipe = {
-  name: 'root',
-  release: 'bookworm',
-  // linux-image-cloud-amd64 supports the same control groups as linux-image-amd64, but is only a quarter of the size.
-  packages: [
-    ...commonPackages,
-    'linux-image-cloud-amd64',
-    'slurm-wlm',
-    'munge',
-    'nftables',
-    'nfs-kernel-server',
-  ],
-  customizations: [
-    ...commonCustomizations,
-    'chroot "$1" systemctl --quiet enable systemd-networkd.service systemd-network-generator.service',
-  ],
-};
-
-/** Root disk for machines that store the shared folders, with the full kernel of their release. They have no SLURM. */
-export const storageMachine = (release: RootRecipe['release']): RootRecipe => ({
-  name: `storage-${release}`,
-  release,
-  packages: [...commonPackages, ...storagePackages, 'linux-image-amd64', 'python3'],
-  customizations: slurmMachine.customizations,
-  // With either release, this leaves room for a copy of 1 GiB. A larger one takes too long to resync.
-  diskMib: 5376,
-});
-
 const bootstrap = ({ release, packages, customizations }: RootRecipe) => [
   'mmdebstrap',
   '--variant=apt',
@@ -95,11 +60,9 @@ const bootstrap = ({ release, packages, customizations }: RootRecipe) => [
 const folder = fileURLToPath(new URL('../../../build/image', import.meta.url));
 
 export interface MachineRoot {
-  /** File with an ext4 file system. Several tests use it, so only write to an overlay. */
-  readonly disk: string;
   readonly kernel: string;
   readonly initrd: string;
-  /** Folder with the unpacked files, if the recipe keeps them. Several tests use it, so only change a copy. */
+  /** Folder with the unpacked files. Several tests use it, so only change a copy. */
   readonly tree: string;
 }
 
@@ -107,15 +70,14 @@ export interface MachineRoot {
  * Returns the root disk. Builds it first if it does not exist, which takes one to two minutes and downloads packages from the host's apt
  * sources.
  */
-export async function machineRoot(recipe: RootRecipe = slurmMachine): Promise<MachineRoot> {
+export async function machineRoot(recipe: RootRecipe): Promise<MachineRoot> {
   const key = createHash('sha256')
-    .update(JSON.stringify([bootstrap(recipe), recipe.diskMib ?? rootDiskMib, recipe.keepsTree]))
+    .update(JSON.stringify(bootstrap(recipe)))
     .digest('hex')
     .slice(0, 12);
   const home = `${folder}/${recipe.name}-${key}`;
   if (!existsSync(home)) await makeRoot(home, recipe);
-  const [disk, kernel, initrd] = [`${home}/disk.img`, `${home}/vmlinuz`, `${home}/initrd.img`];
-  return { disk, kernel, initrd, tree: `${home}/tree` };
+  return { kernel: `${home}/vmlinuz`, initrd: `${home}/initrd.img`, tree: `${home}/tree` };
 }
 
 async function makeRoot(home: string, recipe: RootRecipe): Promise<void> {
@@ -126,10 +88,6 @@ async function makeRoot(home: string, recipe: RootRecipe): Promise<void> {
   try {
     await build([...bootstrap(recipe), tree], rootBuildTimeoutMs);
     for (const each of ['vmlinuz', 'initrd.img']) copyFileSync(`${tree}/${each}`, `${unfinished}/${each}`);
-    if (!recipe.keepsTree) {
-      await makeDisk(`${unfinished}/disk.img`, { tree, sizeMib: recipe.diskMib ?? rootDiskMib });
-      rmSync(tree, { recursive: true });
-    }
     // If another process has built the same disk in the meantime, use that disk.
     if (!existsSync(home)) renameSync(unfinished, home);
   } finally {

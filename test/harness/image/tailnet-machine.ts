@@ -1,16 +1,17 @@
 // A bare machine with ClusterOS, Tailscale and an auth key for a real control server.
 import { randomBytes } from 'node:crypto';
+import type { DiskMachine } from '../disk/disk-machine.ts';
 import { exec } from '../exec.ts';
 import { buildTools } from '../tailnet/tools.ts';
+import { bareMachine } from './bare-machine.ts';
 import { bareRoot, type Release } from './bare-root.ts';
 import { ControlServer } from './control-server.ts';
 import { installClusterOs, installTailscale, writeInto } from './installed.ts';
-import type { RackMachine } from './rack.ts';
-import { Rack } from './rack.ts';
+import { watchedFolder } from './janitor.ts';
 
 export interface TailnetMachine {
   readonly control: ControlServer;
-  readonly machine: RackMachine;
+  readonly machine: DiskMachine;
   /** Cuts the power, and stops the control server. */
   remove(): Promise<void>;
 }
@@ -22,40 +23,40 @@ export async function bootOnTailnet(
 ): Promise<TailnetMachine> {
   buildTools();
   const control = await ControlServer.start();
-  let rack: Rack | undefined;
+  const folder = watchedFolder('clusteros-vm-');
+  let machine: DiskMachine | undefined;
   const remove = async () => {
-    await rack?.remove();
+    await machine?.powerOff();
+    folder.remove();
     await control.stop();
   };
   try {
     const key = await control.createKey({ tags: ['tag:cluster'], life: '2h' });
     const signIn = `TAILSCALE_AUTHKEY=${key}\nTAILSCALE_LOGIN_SERVER=${control.url}\n`;
-    const built = await Rack.buildBare({ controlPort: control.port }, folder =>
-      bareRoot(folder, release, tree => {
-        installClusterOs(tree);
-        installTailscale(tree);
-        writeInto(tree, 'etc/clusteros/tailscale.env', signIn, 0o600);
-        writeInto(tree, 'etc/clusteros/cluster.key', `${randomBytes(32).toString('base64')}\n`, 0o600);
-        install(tree);
-      }),
-    );
-    rack = built.rack;
-    await built.machine.powerOn();
-    return { control, machine: built.machine, remove };
+    const root = await bareRoot(folder.path, release, tree => {
+      installClusterOs(tree);
+      installTailscale(tree);
+      writeInto(tree, 'etc/clusteros/tailscale.env', signIn, 0o600);
+      writeInto(tree, 'etc/clusteros/cluster.key', `${randomBytes(32).toString('base64')}\n`, 0o600);
+      install(tree);
+    });
+    machine = await bareMachine(folder.path, root, control.port);
+    await machine.powerOn();
+    return { control, machine, remove };
   } catch (error) {
     await remove();
     throw error;
   }
 }
 
-export const isAgentActive = async (machine: RackMachine) =>
+export const isAgentActive = async (machine: DiskMachine) =>
   (await machine.run(['systemctl', 'is-active', 'node-agent'])).stdout === 'active\n';
 
-export const failedUnits = (machine: RackMachine) =>
+export const failedUnits = (machine: DiskMachine) =>
   exec(machine, ['systemctl', '--failed', '--plain', '--no-legend']);
 
 /** Returns the last journal entries of these units since the boot. */
-export async function journalOf(machine: RackMachine, units: readonly string[]): Promise<string> {
+export async function journalOf(machine: DiskMachine, units: readonly string[]): Promise<string> {
   const argv = ['journalctl', '-b', '--no-pager', '-o', 'short-monotonic', '-n', '60'];
   return (await machine.run([...argv, ...units.flatMap(each => ['-u', each])])).stdout;
 }

@@ -1,4 +1,4 @@
-// Runs the hook that speeds up builds for another architecture on a tiny tree. test/vm/disk/arm64.test.ts runs it in a real build.
+// Runs the hook that speeds up builds for another architecture on a tiny tree.
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

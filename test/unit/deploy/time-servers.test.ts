@@ -1,4 +1,4 @@
-// Tests deploy/chrony/time-servers with a fake chronyc. For a test with chrony and a real network, see test/vm/image/wifi.test.ts.
+// Tests deploy/chrony/time-servers with a fake chronyc. For a test with chrony and a real network, see test/vm/wifi.test.ts.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

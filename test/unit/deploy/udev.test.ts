@@ -1,4 +1,4 @@
-// Checks the text of the udev rules for WiFi cards that are plugged in after boot. test/vm/image/wifi.test.ts tests them with a card.
+// Checks the text of the udev rules for WiFi cards that are plugged in after boot. test/vm/wifi.test.ts tests them with a card.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

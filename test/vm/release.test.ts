@@ -1,13 +1,14 @@
 // The check before a release: its image boots from a stick, installs itself, and runs a user's job from the disk with both firmwares.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
-import { DiskMachine, type MachineDisk, makeDisk, makeKey } from '../../harness/disk/disk-machine.ts';
-import { missingForUefi } from '../../harness/disk/image.ts';
-import { installTimeoutMs } from '../../harness/disk/limits.ts';
-import { clusterSlowdown, missingForSlowClock } from '../../harness/disk/slow-clock.ts';
-import { releaseImage } from '../../harness/release/image.ts';
-import { missingForFleet, Site } from '../../harness/release/site.ts';
-import { testUnless } from '../../harness/test-unless.ts';
+import { DiskMachine, type MachineDisk, makeDisk, makeKey } from '../harness/disk/disk-machine.ts';
+import { missingForUefi } from '../harness/disk/image.ts';
+import { installTimeoutMs } from '../harness/disk/limits.ts';
+import { clusterSlowdown, missingForSlowClock } from '../harness/disk/slow-clock.ts';
+import { releaseImage } from '../harness/release/image.ts';
+import { missingForFleet, Site } from '../harness/release/site.ts';
+import { testUnless } from '../harness/test-unless.ts';
 
 const test = testUnless(missingForUefi() ?? missingForFleet() ?? missingForSlowClock(clusterSlowdown));
 const long = { timeoutMs: installTimeoutMs };
@@ -49,6 +50,15 @@ test('the stick boots, and installs the system', async () => {
   });
 });
 
+/** Only Debian's kernel has IPPROTO_SMC (256), with which the kernel connects a socket for its user. */
+async function assertDrbdIsClosed(machine: DiskMachine): Promise<void> {
+  const knock = readFileSync(new URL('../harness/fixtures/knock.py', import.meta.url), 'base64');
+  await machine.must('systemd-run --quiet --unit=listener --socket-property=ListenStream=651 sleep 600');
+  const asAda = 'runuser -u ada -- env PROTOCOL=256 python3 - 10.0.2.15 649 651 22';
+  assert.equal(await machine.must(`echo ${knock} | base64 -d | ${asAda}`), '22');
+  await machine.must('systemctl stop listener.socket listener.service');
+}
+
 const init =
   'clusterctl init --no-tailscale --address 10.0.2.15 --timeout 25m && clusterctl user add ada --timeout 10m';
 
@@ -74,6 +84,7 @@ for (const [firmware, command, notes] of [
         await asAda('pwd; stat --file-system --format=%T .; cat notes'),
         `/cluster/home/ada\nnfs\n${notes}`,
       );
+      await assertDrbdIsClosed(machine);
       assert.equal(await machine.must('systemctl --failed --no-legend'), '');
       await machine.shutDown();
     });

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
-import { must } from '../../harness/command.ts';
-import { type FlashedMachine, flash } from '../../harness/disk/flashed-machine.ts';
-import { missingForDisk } from '../../harness/disk/image.ts';
-import { releaseImage } from '../../harness/release/image.ts';
-import { missingForFleet, Site, withPostinst } from '../../harness/release/site.ts';
-import { testUnless } from '../../harness/test-unless.ts';
-import { waitFor } from '../../harness/wait-for.ts';
+import { must } from '../harness/command.ts';
+import { type FlashedMachine, flash } from '../harness/disk/flashed-machine.ts';
+import { missingForDisk } from '../harness/disk/image.ts';
+import { releaseImage } from '../harness/release/image.ts';
+import { missingForFleet, Site, withPostinst } from '../harness/release/site.ts';
+import { testUnless } from '../harness/test-unless.ts';
+import { waitFor } from '../harness/wait-for.ts';
 
 const test = testUnless(missingForDisk() ?? missingForFleet());
 const long = { timeoutMs: 1_800_000 };

@@ -4,22 +4,22 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before } from 'node:test';
-import { distributions } from '../../../deploy/image/distributions.ts';
-import { sourcesOf } from '../../../deploy/image/packages.ts';
-import { must } from '../../harness/command.ts';
+import { distributions } from '../../deploy/image/distributions.ts';
+import { sourcesOf } from '../../deploy/image/packages.ts';
+import { must } from '../harness/command.ts';
 import {
   DiskMachine,
   type Firmware,
   type MachineDisk,
   makeDisk,
   makeKey,
-} from '../../harness/disk/disk-machine.ts';
-import { diskImage, ensureImage, manifest, missingForUefi } from '../../harness/disk/image.ts';
-import { installTimeoutMs, packagesMib, stickMib, targetMib } from '../../harness/disk/limits.ts';
-import { followDocs } from '../../harness/guide.ts';
-import { makeDisk as makeTreeDisk } from '../../harness/image/ext4-disk.ts';
-import { type WatchedFolder, watchedFolder } from '../../harness/image/janitor.ts';
-import { testUnless } from '../../harness/test-unless.ts';
+} from '../harness/disk/disk-machine.ts';
+import { diskImage, ensureImage, manifest, missingForUefi } from '../harness/disk/image.ts';
+import { installTimeoutMs, packagesMib, stickMib, targetMib } from '../harness/disk/limits.ts';
+import { followDocs } from '../harness/guide.ts';
+import { makeDisk as makeTreeDisk } from '../harness/image/ext4-disk.ts';
+import { type WatchedFolder, watchedFolder } from '../harness/image/janitor.ts';
+import { testUnless } from '../harness/test-unless.ts';
 
 const missing = missingForUefi();
 const test = testUnless(missing);
@@ -115,7 +115,7 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
       await machine.must('systemctl start boot-efi.mount && findmnt -no FSTYPE /boot/efi'),
       'vfat',
     );
-    // Without the panic option and /dev/console, a machine can stop at the initramfs prompt (initramfs.test.ts).
+    // Without the panic option and /dev/console, a machine can stop at the initramfs prompt (stick.test.ts).
     assert.match(await machine.must('cat /proc/cmdline'), / panic=30\b/);
     assert.equal(
       await machine.must('mount --bind / /mnt && stat -c %F,%t:%T /mnt/dev/*'),

@@ -2,26 +2,26 @@
 // a real control server.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import type { MemberRow } from '../../harness/agents/agent-host.ts';
-import { until } from '../../harness/cluster/agent-service.ts';
-import { exec } from '../../harness/exec.ts';
-import { missingForTailnetImage } from '../../harness/image/control-server.ts';
-import { chainTimeoutMs } from '../../harness/image/limits.ts';
-import type { RackMachine } from '../../harness/image/rack.ts';
+import type { MemberRow } from '../harness/agents/agent-host.ts';
+import { until } from '../harness/cluster/agent-service.ts';
+import type { DiskMachine } from '../harness/disk/disk-machine.ts';
+import { exec } from '../harness/exec.ts';
+import { missingForTailnetImage } from '../harness/image/control-server.ts';
+import { chainTimeoutMs } from '../harness/image/limits.ts';
 import {
   bootOnTailnet,
   failedUnits,
   isAgentActive,
   journalOf,
   type TailnetMachine,
-} from '../../harness/image/tailnet-machine.ts';
-import { testUnless } from '../../harness/test-unless.ts';
+} from '../harness/image/tailnet-machine.ts';
+import { testUnless } from '../harness/test-unless.ts';
 
 const missing = missingForTailnetImage();
 const test = testUnless(missing);
 
 let booted: TailnetMachine | undefined;
-let machine: RackMachine;
+let machine: DiskMachine;
 
 before(async () => {
   if (missing !== undefined) return;

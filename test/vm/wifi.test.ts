@@ -2,28 +2,28 @@
 // boot and becomes the machine's only connection to its tailnet.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { until } from '../../harness/cluster/agent-service.ts';
-import { exec } from '../../harness/exec.ts';
-import { followDocs, shellOn } from '../../harness/guide.ts';
+import { until } from '../harness/cluster/agent-service.ts';
+import type { DiskMachine } from '../harness/disk/disk-machine.ts';
+import { exec } from '../harness/exec.ts';
+import { followDocs, shellOn } from '../harness/guide.ts';
 import {
   authorityFile,
   installAccessPoint,
   networks,
   plugCard,
   seatOf,
-} from '../../harness/image/access-point.ts';
-import { missingForTailnetImage } from '../../harness/image/control-server.ts';
-import { writeInto } from '../../harness/image/installed.ts';
-import { chainTimeoutMs, wifiTrialTimeoutMs } from '../../harness/image/limits.ts';
-import type { RackMachine } from '../../harness/image/rack.ts';
+} from '../harness/image/access-point.ts';
+import { missingForTailnetImage } from '../harness/image/control-server.ts';
+import { writeInto } from '../harness/image/installed.ts';
+import { chainTimeoutMs, wifiTrialTimeoutMs } from '../harness/image/limits.ts';
 import {
   bootOnTailnet,
   failedUnits,
   isAgentActive,
   journalOf,
   type TailnetMachine,
-} from '../../harness/image/tailnet-machine.ts';
-import { testUnless } from '../../harness/test-unless.ts';
+} from '../harness/image/tailnet-machine.ts';
+import { testUnless } from '../harness/test-unless.ts';
 
 const missing = missingForTailnetImage();
 const test = testUnless(missing);
@@ -32,7 +32,7 @@ const settingsFile = '/etc/clusteros/wifi.env';
 const first = `WIFI_COUNTRY=DE\nWIFI_SSID=${wpa2.ssid}\nWIFI_KEY=${wpa2.key}\n`;
 
 let booted: TailnetMachine | undefined;
-let machine: RackMachine;
+let machine: DiskMachine;
 
 before(async () => {
   if (missing !== undefined) return;
