@@ -223,7 +223,7 @@ export class K3sBench {
   }
 
   /** Applies the leader's decisions, runs one pass on every node, and advances the clock. */
-  async round(): Promise<void> {
+  async round(stepMs = roundMs): Promise<void> {
     this.decide();
     for (const node of this.nodes.filter(({ state }) => state !== 'dead')) {
       const recordReport = (report: ServiceReport) =>
@@ -231,13 +231,18 @@ export class K3sBench {
       node.reports = await node.k3s.pass(node.machine.host, this.view(node), recordReport);
       for (const report of node.reports) recordReport(report);
     }
-    this.wallMs += roundMs;
+    this.wallMs += stepMs;
     this.k3s.advance();
     assert.deepEqual(this.k3s.faults, []);
   }
 
   async rounds(count: number): Promise<void> {
     for (let i = 0; i < count; i++) await this.round();
+  }
+
+  /** Lets time pass, with a round every ten seconds, as in an agent that nothing wakes. */
+  async minutes(count: number): Promise<void> {
+    for (let i = 0; i < 6 * count; i++) await this.round(10_000);
   }
 
   /**

@@ -110,7 +110,7 @@ test("k3s restarts only once if this does not restore flannel's interface", asyn
   const bench = await losingBench(4);
   const before = starts(bench);
   for (const { machine } of bench.nodes) machine.host.files.delete(flannel);
-  await bench.rounds(900);
+  await bench.minutes(30);
   assert.deepEqual(
     starts(bench),
     before.map(each => each + 1),
@@ -210,8 +210,7 @@ test('a k3s that keeps failing is restarted with increasing delays, but a k3s th
     doris.machine.habits.failure = { line, ends };
     bench.k3s.kill(doris.machine);
     const before = bench.starts(doris);
-    // The rounds simulate half an hour.
-    await bench.rounds(900);
+    await bench.minutes(30);
     doris.machine.habits.failure = undefined;
     return bench.starts(doris) - before;
   };
@@ -255,7 +254,7 @@ for (const [what, bookedMib, restarts] of [
     const expected = starts(bench).map(count => count + restarts);
     bench.k3s.kube.bookedMib = bookedMib;
     for (const node of bench.nodes) node.facts = { cores: 4, memoryMib: 4096 };
-    await bench.rounds(500);
+    await bench.minutes(17);
     assert.deepEqual(starts(bench), expected);
   });
 

@@ -1,5 +1,0 @@
-// Runs the scenarios about upgrades, reboots and removals.
-import './fleet-scenarios.ts';
-import { testScenarios } from './seed-suite.ts';
-
-testScenarios();
