@@ -77,7 +77,7 @@ if (row && suite === 'e2e') refuse('the steps of a journey cannot run alone');
 const unitFilesAtOnce = 4;
 
 async function runQuickTests(): Promise<string[]> {
-  process.env.TEST_SEEDS ??= '1';
+  process.env.SEEDS = 'quick';
   const [lines] = await Promise.all([
     runGroups(
       [

@@ -3,16 +3,8 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import './clock-scenarios.ts';
-import './limit-scenarios.ts';
-import './fleet-scenarios.ts';
-import './k3s-scenarios.ts';
-import { type Finished, type Scenario, scenarios } from './scenario.ts';
-import './operations-scenarios.ts';
-import './scenarios.ts';
-import './status-scenarios.ts';
-import './storage-scenarios.ts';
-import './swarm-scenarios.ts';
+import type { Finished, Scenario } from './scenario.ts';
+import { scenarios } from './scenarios.ts';
 import type { Task } from './seed-worker.ts';
 import { World } from './world.ts';
 

@@ -1,13 +1,6 @@
 // A worker thread of `npm run sim`, which runs one seed of a scenario at a time.
 import { parentPort } from 'node:worker_threads';
-import './fleet-scenarios.ts';
-import './k3s-scenarios.ts';
-import { scenarios } from './scenario.ts';
-import './operations-scenarios.ts';
-import './scenarios.ts';
-import './status-scenarios.ts';
-import './storage-scenarios.ts';
-import './swarm-scenarios.ts';
+import { scenarios } from './scenarios.ts';
 
 export interface Task {
   readonly name: string;
