@@ -98,7 +98,8 @@ export async function runGroup({ name, files, filesAtOnce = 1, isRequired, row }
   for await (const line of createInterface(events.compose(spec))) console.log(`${name}: ${line}`);
   results.passed += own.passed;
   const seconds = Math.round((performance.now() - startMs) / 1000);
-  return `${own.failed > 0 ? 'FAILED' : 'PASSED'}  ${name} (${own.passed} of ${own.passed + own.failed} tests, ${seconds} s)`;
+  const verdict = own.failed > 0 ? 'FAILED' : own.passed > 0 ? 'PASSED' : 'NO TEST';
+  return `${verdict.padEnd(7)} ${name} (${own.passed} of ${own.passed + own.failed} tests, ${seconds} s)`;
 }
 
 /** Runs groups in their order, `atOnce` at a time. Resolves with their lines for the summary. */

@@ -103,7 +103,7 @@ export function sharedCluster<Own extends object = object>(options: SharedOption
     });
 }
 
-async function takeTurn<Own>(
+export async function takeTurn<Own>(
   cluster: Cluster<Own>,
   t: TestContext,
   run: Run<Own>,
