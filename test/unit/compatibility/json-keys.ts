@@ -1,5 +1,6 @@
 // Finds the keys that clusterctl prints with `-o json`. A fake agent fills in every field of every reply.
 import assert from 'node:assert/strict';
+// biome-ignore lint/correctness/noUnresolvedImports: it is a CommonJS module
 import protobuf from 'protobufjs';
 import { schema } from '../../../src/api/schema.ts';
 import { configShape } from '../../../src/model/config.ts';

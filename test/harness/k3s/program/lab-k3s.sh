@@ -9,6 +9,7 @@ case ${1:-} in
     mkdir -p /sys/fs/cgroup/memory /sys/fs/cgroup/cpuset
     export K3S_SIMULATED_NODE=1 PATH="$PATH:$here/plugins"
     # The simulated containers write files to /tmp, which all lab hosts share. So mount a separate /tmp for this k3s.
+    # shellcheck disable=SC2016 # the inner shell expands them
     exec unshare --mount bash -c 'mount -t tmpfs none /tmp && exec -a k3s "$0" "$@"' "$bin/k3s-$1" "$@"
     ;;
   token | etcd-snapshot | secrets-encrypt | certificate) exec -a k3s "$bin/k3s-$1" "$@" ;;
