@@ -78,17 +78,12 @@ const unitFilesAtOnce = 4;
 
 async function runQuickTests(): Promise<string[]> {
   process.env.SEEDS = 'quick';
-  const [lines] = await Promise.all([
-    runGroups(
-      [
-        { name: 'demo', files: ['test/faults/harness/demo.test.ts'] },
-        { name: 'unit', files: filesIn('unit'), filesAtOnce: unitFilesAtOnce },
-        { name: 'simulation', files: filesIn('simulation') },
-      ],
-      3,
-    ),
-    runStaticChecks(),
-  ]);
+  const groups = [
+    { name: 'demo', files: ['test/faults/harness/demo.test.ts'] },
+    { name: 'unit', files: filesIn('unit'), filesAtOnce: unitFilesAtOnce },
+    { name: 'simulation', files: filesIn('simulation') },
+  ];
+  const [lines] = await Promise.all([Promise.all(groups.map(runGroup)), runStaticChecks()]);
   return lines;
 }
 
@@ -121,7 +116,11 @@ async function runAreas(): Promise<string[]> {
         }));
   if (!isBuilt) return [];
   const ready = suite === 'vm' ? asked : await fillCaches();
-  const groups = ready.map(name => ({ name, files: areas[name] ?? [], isRequired: true, row }));
+  // Hosts with their own kernels are slow, so their areas come first, and run beside the others instead of beside each other.
+  const isSlow = (area: string) => Number(caches.kernel?.neededBy.includes(area));
+  const groups = ready
+    .toSorted((a, b) => isSlow(b) - isSlow(a))
+    .map(name => ({ name, files: areas[name] ?? [], isRequired: true, row }));
   // A cluster waits about half of the time. An emulated machine never does.
   return await runGroups(groups, suite === 'vm' ? 1 : 2);
 }

@@ -8,7 +8,7 @@ import { buildRelease, isReleaseBuilt } from './k3s/release.ts';
 import { buildKernel, kernelFile } from './kernel/build.ts';
 import { installPackages, isRoot } from './lab/requirements.ts';
 import { suitePackages } from './packages.ts';
-import { lastRelease, packageOf } from './release/former-builds.ts';
+import { buildsWithState, lastRelease, packageOf } from './release/former-builds.ts';
 import { ownSlurmFile } from './slurm/own-slurm.ts';
 import { areToolsBuilt, buildTools } from './tailnet/tools.ts';
 
@@ -23,7 +23,8 @@ export interface Cache {
 
 /** The quickest come first, so that a time limit costs the fewest tests. */
 export const caches: Readonly<Record<string, Cache>> = {
-  'last-release': { neededBy: ['upgrade', 'formats'], fill: () => packageOf(lastRelease.commit) },
+  'last-release': { neededBy: ['upgrade'], fill: () => packageOf(lastRelease.commit) },
+  'former-builds': { neededBy: ['formats'], fill: () => buildsWithState.map(packageOf) },
   tailscale: {
     neededBy: ['install', 'copies', 'setup', 'tailnet'],
     fill: buildTools,

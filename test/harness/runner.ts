@@ -102,13 +102,13 @@ export async function runGroup({ name, files, filesAtOnce = 1, isRequired, row }
   return `${verdict.padEnd(7)} ${name} (${own.passed} of ${own.passed + own.failed} tests, ${seconds} s)`;
 }
 
-/** Runs groups in their order, `atOnce` at a time. Resolves with their lines for the summary. */
-export async function runGroups(groups: readonly Group[], atOnce: number): Promise<string[]> {
-  const waiting = groups.values();
+/** Runs groups in lanes, which begin at both ends of the list. Resolves with their lines for the summary. */
+export async function runGroups(groups: readonly Group[], lanes: 1 | 2): Promise<string[]> {
+  const waiting = [...groups];
   const lines: string[] = [];
-  const lane = async () => {
-    for (const group of waiting) lines.push(await runGroup(group));
+  const lane = async (next: () => Group | undefined) => {
+    for (let group = next(); group; group = next()) lines.push(await runGroup(group));
   };
-  await Promise.all(Array.from({ length: atOnce }, lane));
+  await Promise.all([lane(() => waiting.shift()), lanes === 2 && lane(() => waiting.pop())]);
   return lines;
 }
