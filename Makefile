@@ -22,7 +22,7 @@ demo: node_modules/.installed
 demo-stop: node_modules/.installed
 	@$(NODE) test/harness/demo/demo.ts --stop
 
-# Run the static checks, the unit tests, the simulator with one seed, and the demo. Takes 3 to 10 minutes. As root, first installs missing
+# Run the static checks, the unit tests, the quick scenarios of the simulator, and the demo. Takes a few minutes. As root, first installs missing
 # packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
 test: node_modules/.installed
 	@$(NODE) test/run.ts
