@@ -16,7 +16,7 @@ let a: Host;
 let b: Host;
 
 step('two machines keep their copies over a real tailnet', async () => {
-  [a, b] = (await newTailnetCluster(2, memoryMib)).hosts as [Host, Host];
+  [a, b] = (await newTailnetCluster(2)).hosts as [Host, Host];
   assert.deepEqual(await copiesOn(a), ['node-a', 'node-b']);
   assert.equal(await asRoot(b, `python3 /opt/knock.py ${a.ip} 649 22`), '22\n', 'the LAN');
 });

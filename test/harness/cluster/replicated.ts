@@ -6,21 +6,26 @@ import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
+import { askJson } from '../rows/problems.ts';
 import { installTailscale, startControlOn } from '../tailnet/installed.ts';
 import { buildTools } from '../tailnet/tools.ts';
 import { waitFor } from '../wait-for.ts';
 import { asUser, atHome, user } from './cluster.ts';
+import { untilOutput } from './observe.ts';
 import { startCluster, storageMachines } from './start.ts';
 import { untilBooted } from './systemd-cluster.ts';
 
 /** Like `storageLab`, over a real tailnet. The lab has one more host, with the control server. */
-export async function newTailnetCluster(count: number, memoryMib = 1536): Promise<Lab> {
+export async function newTailnetCluster(
+  count: number,
+  beforeInit?: (host: Host) => Promise<unknown>,
+): Promise<Lab> {
   buildTools();
   const lab = await startCluster({
     ...storageMachines,
     hosts: count + 1,
     wire: groundWire,
-    ownKernels: { hosts: count, memoryMib },
+    ownKernels: { hosts: count, memoryMib: 1536 },
   });
   const [members, outside] = [lab.hosts.slice(0, count), lab.hosts[count] as Host];
   const control = await startControlOn(outside);
@@ -29,6 +34,7 @@ export async function newTailnetCluster(count: number, memoryMib = 1536): Promis
     installTailscale(host);
     // On these kernels, tailscaled moves only some hundred packets a second.
     await asRoot(host, 'echo TS_DEBUG_MTU=60000 >>/etc/default/tailscaled');
+    await beforeInit?.(host);
   }
   // As in the image, there is no rpcbind.
   const signIn = `systemctl mask --now rpcbind.socket rpcbind; export TAILSCALE_AUTHKEY=${key} TAILSCALE_LOGIN_SERVER=${control.url}`;
@@ -39,18 +45,48 @@ export async function newTailnetCluster(count: number, memoryMib = 1536): Promis
   return lab;
 }
 
-/** What the kernels of three members do now. */
-export function rolesIn(lab: Lab): Promise<Record<'server' | 'standby' | 'client', Host>> {
+/** Which two of these hosts have the copies now, according to their kernels. */
+export function pairIn(hosts: readonly Host[]): Promise<Record<'server' | 'standby', Host>> {
   const look = async () => {
-    const states = await Promise.all(lab.hosts.map(host => exec(host, 'cat /proc/drbd')));
+    const states = await Promise.all(hosts.map(host => exec(host, 'cat /proc/drbd')));
     const [server, standby] = [/ro:Primary/, /ro:Secondary/].map(role =>
-      lab.hosts.find((_, at) => role.test(states[at] ?? '')),
+      hosts.find((_, at) => role.test(states[at] ?? '')),
     );
-    const client = lab.hosts.find(each => each !== server && each !== standby);
-    return server && standby && client && { server, standby, client };
+    return server && standby && { server, standby };
   };
   return waitFor(look, { what: 'a server and a standby', timeoutMs: 300_000 });
 }
+
+export type Roles = Record<'server' | 'standby' | 'client', Host>;
+
+/** What the kernels of three members do now. */
+export async function rolesIn({ hosts }: Pick<Lab, 'hosts'>): Promise<Roles> {
+  const { server, standby } = await pairIn(hosts);
+  const client = hosts.find(each => each !== server && each !== standby) ?? assert.fail('no third host');
+  return { server, standby, client };
+}
+
+/** Waits until /proc/drbd matches. */
+export const untilDrbd = (host: Host, state: RegExp) => untilOutput(host, 'cat /proc/drbd', state, 300_000);
+
+/** How many resyncs the kernel has begun since it booted. */
+export const resyncsOn = async (host: Host) => (await exec(host, 'dmesg')).split('Began resync').length - 1;
+
+/** The events of this name in the cluster's history. */
+export async function eventsOn(host: Host, name: string) {
+  const events: Record<'event' | 'member' | 'message', string>[] = await askJson(host, 'events');
+  return events.filter(({ event }) => event === name);
+}
+
+/**
+ * Fills the disk, so that the volume gets only 1 GiB: each full resync and each comparison reads all of it. The system keeps 4 GiB, the agent
+ * takes 0.5 GiB, and /scratch a third of the rest.
+ */
+export const leaveLittleRoom = (host: Host) =>
+  exec(
+    host,
+    'fallocate -l $(($(df --output=avail -BM / | tr -dc 0-9) - 4096 - 2450))M /filler; sync /filler',
+  );
 
 /** Drops DRBD's packets on this machine, until it boots. */
 export const blockReplication = (host: Host) =>

@@ -9,6 +9,8 @@ export interface Watched<Result> {
   readonly result: Result;
   /** The errors and warnings, each once. A check's name comes first. */
   readonly alarms: readonly string[];
+  /** The same as `CODE MEMBER`. */
+  readonly alarmCodes: readonly string[];
   /** The number of answers, and every other problem that they had. */
   readonly summary: string;
 }
@@ -33,5 +35,5 @@ export async function watchStatus<Result>(host: Host, work: () => Promise<Result
   });
   const [result] = await Promise.all([ended, poll()]);
   const summary = `${seen.answers} answers; in progress: ${[...seen.progress].join(', ') || 'nothing'}`;
-  return { result, alarms: [...seen.alarms.values()], summary };
+  return { result, alarms: [...seen.alarms.values()], alarmCodes: [...seen.alarms.keys()], summary };
 }

@@ -1,5 +1,7 @@
 // The clusters that a soak can run on.
-import { preloadSlowDisk } from '../cluster/cluster.ts';
+
+import { loginPackages, preloadSlowDisk } from '../cluster/cluster.ts';
+import { leaveLittleRoom, newTailnetCluster } from '../cluster/replicated.ts';
 import {
   formCluster,
   startCluster,
@@ -17,14 +19,34 @@ import {
   withoutElections,
 } from '../k3s/package.ts';
 import { missingForKernel } from '../kernel/build.ts';
+import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
+import type { Lab } from '../lab/lab.ts';
 import { missingForFleet, Site } from '../release/site.ts';
+import { missingForTailnet } from '../tailnet/tools.ts';
+import { soakCopies } from './copies-soak.ts';
 import type { Soaked } from './load.ts';
+import type { soak } from './soak.ts';
 
 interface Kind {
   /** Returns why this computer cannot run the cluster; undefined if it can. */
   missing(): string | undefined;
   start(): Promise<Soaked>;
+  /** Default: jobs under short faults (soak.ts). */
+  readonly soak?: typeof soak;
+}
+
+async function forCopies(lab: Lab): Promise<Soaked> {
+  // The automatic backup would begin after two hours, and these disks have no room for it.
+  await asRoot(lab.host('node-a'), 'clusterctl backup set none --yes');
+  return { lab, hosts: lab.hosts.slice(0, 3), hasK3s: false };
+}
+
+async function startForCopies(release: 'trixie' | 'bookworm'): Promise<Soaked> {
+  const lab = await startCluster({ ...storageLab, members: 0, tree: debianTree(release, loginPackages) });
+  await Promise.all(lab.hosts.map(leaveLittleRoom));
+  await formCluster(lab.hosts, storageLab);
+  return await forCopies(lab);
 }
 
 export const clusters: Readonly<Record<string, Kind>> = {
@@ -81,5 +103,18 @@ clusterctl k3s enable`,
       // The other clusters hold the product to its 5 s.
       return { lab, hosts, hasK3s: true, secondsPerJob: 15, slackMs: 15_000 };
     },
+  },
+
+  /** Three machines with their own kernels and a small replicated volume, whose copies meet the long faults. */
+  copies: { missing: missingForKernel, start: () => startForCopies('trixie'), soak: soakCopies },
+
+  /** The same on Debian 12, whose mkfs.xfs, nfsd and systemd are older. */
+  'copies-debian12': { missing: missingForKernel, start: () => startForCopies('bookworm'), soak: soakCopies },
+
+  /** The same over a real tailnet. A fourth machine has its control server. */
+  'copies-tailnet': {
+    missing: () => missingForKernel() ?? missingForTailnet(),
+    start: async () => forCopies(await newTailnetCluster(3, leaveLittleRoom)),
+    soak: soakCopies,
   },
 };

@@ -2,6 +2,7 @@
 import { cpSync } from 'node:fs';
 import { missingForSoak } from '../cluster/cluster.ts';
 import { exec } from '../exec.ts';
+import { explainFailure } from '../post-mortem.ts';
 import { clusters } from './clusters.ts';
 import { hasFailed, soak, tableOf } from './soak.ts';
 
@@ -22,15 +23,18 @@ if (problem !== undefined || !kind) {
 console.log('building the package and starting the machines (a few minutes)');
 const cluster = await kind.start();
 try {
-  const rows = await soak(cluster, Number(SEED), Number(MINUTES), console.log);
+  const rows = await (kind.soak ?? soak)(cluster, Number(SEED), Number(MINUTES), console.log);
   const hasPassed = !rows.some(hasFailed);
   console.log(
     `\n${tableOf(rows)}\n\n${hasPassed ? 'PASSED' : 'FAILED'} (SEED=${SEED} MINUTES=${MINUTES} CLUSTER=${CLUSTER})`,
   );
   process.exitCode = hasPassed ? 0 : 1;
+} catch (error) {
+  await explainFailure();
+  throw error;
 } finally {
   const logs = `build/soak/${SEED}`;
-  for (const host of cluster.hosts) {
+  for (const host of cluster.hosts.filter(({ isOn }) => isOn)) {
     await exec(host, 'journalctl -u node-agent -o short-precise >/var/log/slurm/node-agent.log');
     cpSync(host.outside('/var/log/slurm'), `${logs}/${host.name}`, { recursive: true });
   }
