@@ -500,3 +500,27 @@ scenario('S138: a drained standby keeps its copy, also if it is resumed before i
   trial.powerOn(standby);
   return await trial.finish();
 });
+
+scenario('S139: of two machines, only a whole copy serves, and only once the log knows', 2, async seed => {
+  const trial = new Trial(seed, 2);
+  const { world } = trial;
+  world.bootAll();
+  const isConnected = (machine: Machine) => trial.hostOf(machine).device?.peer !== undefined;
+  await world.runUntil(() => world.machines.every(isConnected), 5 * minuteMs, 'the first resync');
+  const first = trial.server;
+  trial.powerOff(first);
+  await trial.assertPaused(2 * minuteMs);
+  trial.powerOn(first);
+  await trial.finish();
+
+  const voter = world.leader() ?? assert.fail();
+  await trial.untilServer(voter, 5 * minuteMs);
+  await trial.finish();
+  const { standby } = trial;
+  trial.killAgent(voter, 2 * minuteMs);
+  trial.powerOff(standby);
+  await trial.assertPaused(2 * minuteMs);
+  await trial.untilServer(voter, minuteMs);
+  trial.powerOn(standby);
+  return await trial.finish();
+});
