@@ -120,6 +120,16 @@ test('a copy does without flushes only with direct I/O, and from Linux 6.0 on', 
   assert.equal(await attributeWith('6.12.9', '0'), 'false chattr -S /copy/files.img');
 });
 
+test('a closed copy may serve only if drbdmeta calls it whole', async () => {
+  const isWhole = (stdout: string) => {
+    const host = new MemoryHost();
+    host.programs.set('drbdmeta', () => ({ stdout }));
+    return new Image(host, '/copy').isConsistent();
+  };
+  assert.equal(await isWhole('Consistent\n'), true);
+  assert.equal(await isWhole('Inconsistent\n'), false);
+});
+
 test('a machine says what keeps it from having a copy', async () => {
   const host = new MemoryHost();
   host.put('/proc/filesystems', 'nodev\tnfsd\n\txfs\n');
