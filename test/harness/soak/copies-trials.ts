@@ -160,6 +160,8 @@ export const trials: Readonly<Record<string, Trial>> = {
     const switchOn = await inject(powerCut(server));
     await shows(client, 'home-down', { member: server.name });
     await shows(client, 'member-unfit', { member: standby.name });
+    // SLURM's controller may have to move first.
+    await untilOutput(client, `sinfo -h -p main -n ${client.name} -o %T`, /^draining/, 300_000);
     await asRoot(
       client,
       `runuser -u ada -- sbatch -D /cluster/home/ada --mem=10 --wrap 'echo late >${folder}/late'`,
