@@ -1,4 +1,4 @@
-// A model of one DRBD 8.4 device with protocol C. It follows what the guests in test/faults/home have shown, and the kernel's rules for
+// A model of one DRBD 8.4 device with protocol C. It follows what the guests in test/faults/copies have shown, and the kernel's rules for
 // generations (DRBD 8.4 User's Guide, "Generation Identifiers"). Each write has a block of its own, so a copy is a set of writes.
 
 /** What a copy has on its disk. */

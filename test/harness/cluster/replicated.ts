@@ -88,13 +88,6 @@ export const leaveLittleRoom = (host: Host) =>
     'fallocate -l $(($(df --output=avail -BM / | tr -dc 0-9) - 4096 - 2450))M /filler; sync /filler',
   );
 
-/** Drops DRBD's packets on this machine, until it boots. */
-export const blockReplication = (host: Host) =>
-  exec(
-    host,
-    "nft 'table ip test { chain in { type filter hook input priority 0; tcp dport 650-651 drop; tcp sport 650-651 drop; }; }'",
-  );
-
 /** The names of the server and of the standby, as `asked` knows them. */
 export async function copiesOn(asked: Host): Promise<readonly string[]> {
   const { parts } = JSON.parse(await exec(asked, 'clusterctl service show home -o json')) as {
@@ -120,7 +113,7 @@ export async function shutDown(lab: Lab, host: Host): Promise<void> {
 
 /** The size of the file system on the server, in GiB. */
 export const volumeGib = async (server: Host) =>
-  Number(await exec(server, 'df --output=size -BG /run/clusteros-home/volume | tr -dc 0-9'));
+  Number(await exec(server, 'df --output=size -BG /run/clusteros-home/volume | tail -n 1 | tr -dc 0-9'));
 
 /** Returns the path of a new, empty block device. */
 export const newDisk = async (host: Host, size: string) =>

@@ -1,4 +1,4 @@
-// What the server does with blocks in which the copies differ. test/faults/home/unnoticed.test.ts has the real programs.
+// What the server does with blocks in which the copies differ. test/faults/copies/versions.rows.ts has the real programs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ownReplicas } from '../../../../src/controllers/homes/replica.ts';
