@@ -52,7 +52,8 @@ test-vm: node_modules/.installed
 
 # Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
 # the faults, and MINUTES=10 their duration. CLUSTER=sites uses five machines at two sites, with k3s. CLUSTER=storage uses replicated shared
-# folders and k3s, on machines with their own kernels. Needs root.
+# folders and k3s, on machines with their own kernels. CLUSTER=copies, copies-tailnet or copies-debian12 instead cuts the power, the links and
+# the disks of the shared folders under three writers, and counts the lost writes; FAULT=REGEX then selects faults by their titles. Needs root.
 soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
 

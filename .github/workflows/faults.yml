@@ -21,12 +21,19 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        cluster: [plain, sites, storage]
+        cluster: [plain, sites, storage, copies, copies-tailnet, copies-debian12]
+        include:
+          - { cluster: sites, caches: k3s }
+          - { cluster: storage, caches: k3s }
+          # Long enough for each of its faults.
+          - { cluster: copies, minutes: 270 }
     uses: ./.github/workflows/test.yml
     with:
       name: soak-${{ matrix.cluster }}
       # Each run has another seed, which the soak prints.
-      command: make caches ONLY=kernel,k3s && make soak CLUSTER=${{ matrix.cluster }} MINUTES=120 SEED=${{ github.run_number }}
+      command: >-
+        ${{ matrix.caches && format('make caches ONLY={0} &&', matrix.caches) || '' }}
+        make soak CLUSTER=${{ matrix.cluster }} MINUTES=${{ matrix.minutes || 120 }} SEED=${{ github.run_number }}
   mutants:
     uses: ./.github/workflows/test.yml
     with:

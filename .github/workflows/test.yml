@@ -47,4 +47,6 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ inputs.name || 'ci' }}
-          path: build/test-logs
+          path: |
+            build/soak
+            build/test-logs

@@ -67,7 +67,7 @@ export const followed: ReadonlySet<string> = new Set(
 /** The commands that no test takes from the pages, each with the reason. */
 export const notRun: Readonly<Record<string, string>> = {
   'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
-  'chattr -a': 'needs a folder; faults/home/failover.test.ts runs it on one',
+  'chattr -a': 'needs a folder; faults/copies/power.rows.ts runs it on one',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
   'git pull && make serve': 'faults/fleet/serve.test.ts changes its clone, and runs the second command',
