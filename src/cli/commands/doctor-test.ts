@@ -92,8 +92,10 @@ async function test(session: Session): Promise<number> {
     session.shell,
     'ClusterOS has never been tested with real GPUs, on Ubuntu, or with the servers of Tailscale. This report has no secrets, so you can attach it to a bug report.',
   );
+  return hasPassed(results) ? exitCode.done : exitCode.unhealthy;
+}
+
+export function hasPassed(results: readonly Result[]): boolean {
   const hasRun = results.some(({ test, result }) => test === 'job' && result === 'passed');
-  return hasRun && results.every(({ result }) => result === 'passed' || result === 'off')
-    ? exitCode.done
-    : exitCode.unhealthy;
+  return hasRun && results.every(({ result }) => result === 'passed' || result === 'off');
 }
