@@ -9,8 +9,10 @@ import { linkPrefix } from '../../integrations/nftables/storage-rules.ts';
 /** Exists while this machine may have our settings. Names the interface on which we have switched forwarding on, if we have. */
 const recordFile = '/run/clusteros-forwarding';
 
-const settingOf = (device: string) => `/proc/sys/net/ipv4/conf/${device}/forwarding`;
+const settingsFolder = '/proc/sys/net/ipv4/conf';
+const settingOf = (device: string) => `${settingsFolder}/${device}/forwarding`;
 const isOn = async (host: Host, file: string) => (await textOrEmpty(host, file)).trim() === '1';
+const isOff = async (host: Host, file: string) => (await textOrEmpty(host, file)).trim() === '0';
 const isRouter = (host: Host) => isOn(host, '/proc/sys/net/ipv4/ip_forward');
 
 /** Whether nobody but us wants this interface to forward. */
@@ -23,11 +25,13 @@ export async function forwardsOnlyForUs(host: Host, device: string): Promise<boo
 export async function startForwarding(host: Host, device: string): Promise<void> {
   const record = (text: string) => host.writeFile(recordFile, text, { mode: 0o600, isVolatile: true });
   if ((await textOf(host, recordFile)) === undefined) await record('');
-  const isOff = (await textOrEmpty(host, settingOf(device))).trim() === '0';
-  if (isOff) {
+  if (await isOff(host, settingOf(device))) {
     await record(device);
     await setKernelParameter(host, settingOf(device), '1');
   }
+  // Switching ip_forward off does that for every interface, and the servers' answers would be dropped.
+  for (const link of (await host.listFolder(settingsFolder)).filter(name => name.startsWith(linkPrefix)))
+    if (await isOff(host, settingOf(link))) await setKernelParameter(host, settingOf(link), '1');
   await keepAccepted(host, true);
 }
 
