@@ -36,10 +36,10 @@ test-unit: node_modules/.installed
 caches: node_modules/.installed
 	@$(NODE) test/harness/caches.ts "$$ONLY"
 
-# Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one. Needs root and Go. A journey that cannot
-# run counts as failed. IF_CACHED=1 compiles nothing, and leaves out the journeys that lack a cache.
+# Run the ten journeys, nine of them on a fresh cluster with the built package. ONLY=homes runs one, and EXCEPT=homes the others. Needs root
+# and Go. A journey that cannot run counts as failed.
 test-e2e: node_modules/.installed
-	@$(NODE) test/run.ts --suite e2e --only "$$ONLY" $(if $(IF_CACHED),--if-cached)
+	@$(NODE) test/run.ts --suite e2e --only "$$ONLY" --except "$$EXCEPT"
 
 # Break machines, networks and disks under the real programs, and run the simulator with all seeds. ONLY=slurm,copies runs these folders of
 # test/faults, and ROW='TEXT' the rows with that text in their titles. Needs root and Go. A test that cannot run counts as failed.

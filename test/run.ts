@@ -32,7 +32,7 @@ const suites: Readonly<Record<string, Readonly<Record<string, readonly string[]>
   vm: byFile('vm'),
 };
 
-const usage = `usage: node test/run.ts [--suite NAME [--only AREA,AREA] [--if-cached] | FILE...] [--row TEXT]
+const usage = `usage: node test/run.ts [--suite NAME [--only AREA,AREA] [--except AREA] | FILE...] [--row TEXT]
 Without arguments, runs the tests of "make test". The suites and their areas are:
 ${Object.entries(suites)
   .map(([name, areas]) => `  ${name}: ${Object.keys(areas).join(', ')}`)
@@ -48,7 +48,7 @@ function parseCommandLine() {
     suite: { type: 'string' },
     only: { type: 'string' },
     row: { type: 'string' },
-    'if-cached': { type: 'boolean' },
+    except: { type: 'string' },
     help: { type: 'boolean' },
   } as const;
   try {
@@ -63,11 +63,11 @@ if (values.help) {
   console.log(usage);
   process.exit(0);
 }
-const { suite, only, row } = values;
+const { suite, only, except, row } = values;
 if (suite !== undefined && !Object.hasOwn(suites, suite)) refuse(`unknown suite "${suite}"`);
 const areas = suites[suite ?? ''] ?? {};
-const asked = only ? only.split(',') : Object.keys(areas);
-const unknown = asked.find(name => !Object.hasOwn(areas, name));
+const asked = (only ? only.split(',') : Object.keys(areas)).filter(name => name !== except);
+const unknown = [...asked, except].find(name => name && !Object.hasOwn(areas, name));
 if (unknown !== undefined) refuse(`unknown area "${unknown}"`);
 const missing = positionals.find(file => !existsSync(file));
 if (missing !== undefined) refuse(`file not found: ${missing}`);
@@ -87,19 +87,12 @@ async function runQuickTests(): Promise<string[]> {
   return lines;
 }
 
-/** With `--if-cached`, the areas that lack a cache, and that cache. */
-const leftOut = new Map<string, string>();
-
-/** Resolves with the areas whose caches are filled. */
+/** Resolves with the areas whose caches could be filled. */
 async function fillCaches(): Promise<string[]> {
   let ready = asked;
-  for (const [name, { neededBy, fill, isFilled }] of Object.entries(caches)) {
-    const needing = ready.filter(area => neededBy.includes(area));
-    if (needing.length === 0) continue;
-    if (values['if-cached'] && isFilled?.() === false) for (const area of needing) leftOut.set(area, name);
-    else if (await prepare(`cache: ${name}`, fill)) continue;
-    ready = ready.filter(area => !needing.includes(area));
-  }
+  for (const [name, { neededBy, fill }] of Object.entries(caches))
+    if (ready.some(area => neededBy.includes(area)) && !(await prepare(`cache: ${name}`, fill)))
+      ready = ready.filter(area => !neededBy.includes(area));
   return ready;
 }
 
@@ -142,9 +135,7 @@ const lines = await runAsked();
 
 const { passed, errors, skipped } = results;
 console.log(['', ...errors, ...skipped.map(each => `skipped: ${each}`), ...lines].join('\n'));
-const total = `${passed} passed, ${errors.length} failed, ${skipped.length} skipped in ${Math.round(process.uptime())} s`;
-const notRun = [...leftOut].map(
-  ([area, cache]) => `NOT RUN: ${area}, because the cache "${cache}" is not filled`,
+console.log(
+  `${passed} passed, ${errors.length} failed, ${skipped.length} skipped in ${Math.round(process.uptime())} s`,
 );
-console.log([total, ...notRun].join('; '));
 process.exitCode = errors.length === 0 && passed > 0 ? 0 : 1;

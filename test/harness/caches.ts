@@ -1,34 +1,29 @@
 // The programs that the tests compile once for each computer, and keep in ~/.cache/clusteros. `make caches` runs this file.
 // usage: node test/harness/caches.ts [NAME,NAME]
-import { existsSync } from 'node:fs';
 import { buildK3s, olderK3sVersion } from './k3s/build.ts';
 import { buildControlPlane } from './k3s/control-plane.ts';
 import { helmProgram } from './k3s/helm.ts';
-import { buildRelease, isReleaseBuilt } from './k3s/release.ts';
-import { buildKernel, kernelFile } from './kernel/build.ts';
+import { buildRelease } from './k3s/release.ts';
+import { buildKernel } from './kernel/build.ts';
 import { installPackages, isRoot } from './lab/requirements.ts';
 import { suitePackages } from './packages.ts';
 import { buildsWithState, lastRelease, packageOf } from './release/former-builds.ts';
 import { ownSlurmFile } from './slurm/own-slurm.ts';
-import { areToolsBuilt, buildTools } from './tailnet/tools.ts';
+import { buildTools } from './tailnet/tools.ts';
 
 export interface Cache {
   /** The journeys, and the areas of test/faults, that need it. */
   readonly neededBy: readonly string[];
   /** Returns soon if the cache is filled. */
   fill(): unknown;
-  /** Only for the caches of the journeys that CI may lack the time to fill. */
-  isFilled?(): boolean;
 }
 
-/** The quickest come first, so that a time limit costs the fewest tests. */
 export const caches: Readonly<Record<string, Cache>> = {
   'last-release': { neededBy: ['upgrade'], fill: () => packageOf(lastRelease.commit) },
   'former-builds': { neededBy: ['formats'], fill: () => buildsWithState.map(packageOf) },
   tailscale: {
     neededBy: ['install', 'copies', 'setup', 'tailnet'],
     fill: buildTools,
-    isFilled: areToolsBuilt,
   },
   kernel: {
     neededBy: [
@@ -43,9 +38,8 @@ export const caches: Readonly<Record<string, Cache>> = {
       'k3s',
     ],
     fill: () => buildKernel(console.log),
-    isFilled: () => existsSync(kernelFile),
   },
-  k3s: { neededBy: ['kubernetes', 'k3s'], fill: () => buildRelease(console.log), isFilled: isReleaseBuilt },
+  k3s: { neededBy: ['kubernetes', 'k3s'], fill: () => buildRelease(console.log) },
   slurm: { neededBy: ['setup', 'slurm'], fill: ownSlurmFile },
   'older-k3s': { neededBy: ['k3s'], fill: () => buildK3s(console.log, olderK3sVersion) },
   kubernetes: { neededBy: ['k3s'], fill: () => buildControlPlane(console.log) },

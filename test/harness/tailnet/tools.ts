@@ -59,14 +59,13 @@ const sources: readonly Source[] = [
 /** Folder with `tailscale`, `tailscaled`, `headscale`, and the service files of Tailscale's package. */
 export const toolsFolder = join(folder, 'bin');
 
-export const areToolsBuilt = () => sources.every(isBuilt);
-
 /** Returns the reason why the tests cannot run on this machine; undefined if they can. */
 export function missingForTailnet(): string | undefined {
   const lab = missingForLab();
   if (lab !== undefined) return lab;
   if (!existsSync('/dev/net/tun')) return 'needs /dev/net/tun';
-  if (!areToolsBuilt() && goProgram() === undefined) return 'needs Go to compile tailscaled and headscale';
+  if (!sources.every(isBuilt) && goProgram() === undefined)
+    return 'needs Go to compile tailscaled and headscale';
   return undefined;
 }
 
