@@ -69,7 +69,7 @@ export const notRun: Readonly<Record<string, string>> = {
   'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
   'chattr -a': 'needs a folder; faults/copies/power.rows.ts runs it on one',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
-  'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
+  'make image K3S=FILE': 'needs a k3s release',
   'git pull && make serve': 'faults/fleet/serve.test.ts changes its clone, and runs the second command',
   'make serve': 'faults/fleet/serve.test.ts runs it in a clone, and not on a lab host',
   'clusterctl package add conntrack drbd-utils nfs-kernel-server xfsprogs':

@@ -81,21 +81,26 @@ export async function runGroup({ name, files, filesAtOnce = 1, isRequired, row }
   const isFile = (title: string) => files.some(file => resolve(file) === resolve(title));
   const startMs = performance.now();
   const own = { passed: 0, failed: 0 };
+  const reject = (title: string, reason: string) => {
+    own.failed += 1;
+    fail(title, reason);
+  };
   events.on('test:pass', ({ name: title, skip, details }) => {
     // Node reports a file in which no test has run as a test that has passed.
-    if (details.type === 'suite' || isFile(title)) return;
+    if (isFile(title) || (details.type === 'suite' && skip === undefined)) return;
     if (skip === undefined) own.passed += 1;
-    else if (isRequired) {
-      own.failed += 1;
-      fail(title, `it did not run: ${skip}`);
-    } else results.skipped.push(`${title}${typeof skip === 'string' ? `: ${skip}` : ''}`);
+    else if (isRequired) reject(title, `it did not run: ${skip}`);
+    else results.skipped.push(`${title}${typeof skip === 'string' ? `: ${skip}` : ''}`);
   });
-  events.on('test:fail', ({ name: title, details }) => {
-    if (details.type === 'suite') return;
-    own.failed += 1;
-    fail(title, details.error.message);
+  events.on('test:fail', ({ name: title, details: { error } }) => {
+    if (!('failureType' in error && error.failureType === 'subtestsFailed')) reject(title, error.message);
+  });
+  const unfinished = new Set(files.map(file => resolve(file)));
+  events.on('test:summary', ({ file = '', counts }) => {
+    if (counts.tests > 0) unfinished.delete(file);
   });
   for await (const line of createInterface(events.compose(spec))) console.log(`${name}: ${line}`);
+  if (!row) for (const file of unfinished) reject(file, 'it has no test, or it exited before its last one');
   results.passed += own.passed;
   const seconds = Math.round((performance.now() - startMs) / 1000);
   const verdict = own.failed > 0 ? 'FAILED' : own.passed > 0 ? 'PASSED' : 'NO TEST';

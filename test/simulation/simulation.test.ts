@@ -1,5 +1,6 @@
 // Runs the scenarios as tests. Also checks that the same seed always gives the same trace, and that another seed gives a different trace.
 import assert from 'node:assert/strict';
+import { constants, setPriority } from 'node:os';
 import { test } from 'node:test';
 import { scenarios } from './scenarios.ts';
 
@@ -17,6 +18,9 @@ S131 S133 S134 S135 S137 S138 S141 I10`.split(/\s/),
 );
 /** Their traces are compared in every mode. */
 const alwaysReplayed = ['S3', 'S60'];
+
+// Time is virtual here, so give way to tests that depend on real time.
+setPriority(constants.priority.PRIORITY_LOW);
 
 test('the slow scenarios exist', () => {
   assert.deepEqual([...slow.difference(new Set(scenarios.map(({ name }) => name)))], []);

@@ -64,10 +64,10 @@ export interface DiskMachineOptions {
   readonly menuPicture?: string;
   /**
    * Second network card, which connects the machine to other machines. `group` is the ADDRESS:PORT of a multicast group on the loopback
-   * interface. Without KVM, a machine with this card has a slow clock (slow-clock.ts).
+   * interface.
    */
   readonly wire?: { readonly group: string; readonly mac: string };
-  /** Without KVM, slows the clock of a single machine too. With accounting and shared folders, its checks alone fill the processor. */
+  /** Without KVM, slows the clock (slow-clock.ts). With accounting and shared folders, its checks alone fill the processor. */
   readonly hasSlowClock?: boolean;
   /** Memory in MiB. Default: enough for SLURM and an agent. */
   readonly memoryMib?: number;

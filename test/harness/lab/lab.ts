@@ -54,6 +54,7 @@ export interface LabOptions {
 const bootsAtOnce = 5;
 
 let labsOfThisProcess = 0;
+const running = new Set<Lab>();
 
 export class Lab {
   readonly name: string;
@@ -66,6 +67,7 @@ export class Lab {
     this.hosts = hosts;
     this.#network = network;
     this.#janitor = janitor;
+    running.add(this);
     for (const host of hosts) machinesInUse.add(host);
   }
 
@@ -182,10 +184,16 @@ export class Lab {
 
   /** Kills all processes in the lab, and removes everything that the lab created. @throws KernelError afterwards, if a kernel has failed */
   async stop(): Promise<void> {
+    running.delete(this);
     for (const host of this.hosts) machinesInUse.delete(host);
     const error = this.hosts.map(host => host.kernelError).find(Boolean);
     await takeApart(this.name, this.#janitor);
     if (error) throw error;
+  }
+
+  /** Stops the labs that this process has started. */
+  static async stopOwn(): Promise<void> {
+    await Promise.all([...running].map(lab => lab.stop()));
   }
 
   /** Removes all kept labs on this computer. @returns their names */

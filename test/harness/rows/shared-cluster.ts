@@ -29,7 +29,7 @@ export interface Tools {
   readonly t: TestContext;
   /** Causes a fault, and fails unless it has happened. Resolves with its cure, which otherwise runs when the row ends. */
   inject(fault: Fault): Promise<() => Promise<void>>;
-  /** Runs `step` when the row ends, also after a failure. The last one runs first. */
+  /** Runs `step` when the row ends, also after a failure, unless the cluster is spent. The last one runs first. */
   undo(step: () => unknown): void;
   /** Says that no row can follow on this cluster, so the next one gets a new cluster. Keep such rows last. */
   spend(): void;
@@ -72,24 +72,28 @@ ${settle}`,
 export function sharedCluster<Own extends object = object>(options: SharedOptions<Own>): Row<Own> {
   const missing = missingForClusters() ?? options.missing;
   const { settle = cancelJobsAndSettle } = options;
-  /** Stays rejected after a failed start, so that the other rows fail at once. */
   let current: Promise<Cluster<Own>> | undefined;
-  let running: Lab | undefined;
+  let hasEverStarted = false;
 
   async function start(t: TestContext): Promise<Cluster<Own>> {
     const startMs = performance.now();
-    const started = await within(startTimeoutMs, options.start());
+    const started = await within(startTimeoutMs, options.start()).catch(async error => {
+      await explainFailure();
+      await Lab.stopOwn();
+      // If it has never started, the other rows fail at once.
+      if (hasEverStarted) current = undefined;
+      throw error;
+    });
+    hasEverStarted = true;
     const own = (started instanceof Lab ? { lab: started } : started) as Own & Started;
     const [a, b, c, d, e] = own.lab.hosts;
-    running = own.lab;
     t.diagnostic(`the start of the cluster took ${Math.round((performance.now() - startMs) / 1000)} s`);
     return { a, b, c, d, e, members: own.lab.hosts, ...own } as Cluster<Own>;
   }
 
   async function discard(): Promise<void> {
-    const lab = running;
-    [current, running] = [undefined, undefined];
-    await lab?.stop();
+    current = undefined;
+    await Lab.stopOwn();
   }
 
   after(discard);

@@ -11,31 +11,39 @@ test('it fails', () => { throw new Error('wrong'); });
 test('it passes (a.b)', () => {});
 test('it lacks Go', { skip: 'needs Go' }, () => {});`;
 
-test('a required test cannot be skipped, and a row runs alone by its name', async t => {
-  const file = `${await temporaryFolder(t)}/sample.test.mjs`;
-  writeFileSync(file, sample);
+const samples = {
+  mixed: sample,
+  empty: '',
+  exits: `import { test } from 'node:test'; test('a', () => {}); test('b', () => process.exit(0)); test('c', () => {});`,
+  suite: `import { after, describe, test } from 'node:test'; describe('a', () => { test('b', () => {}); after(() => { throw new Error('wrong'); }); });`,
+};
+
+test('only what has run to its end passes, and a row runs alone by its name', async t => {
+  const folder = await temporaryFolder(t);
+  for (const [name, text] of Object.entries(samples)) writeFileSync(`${folder}/${name}.mjs`, text);
   const groups = [
-    { name: 'required', isRequired: true },
-    { name: 'optional' },
-    { name: 'one', row: '(a.b)' },
-    { name: 'none', row: 'no such row' },
-  ].map(each => ({ ...each, files: [file] }));
-  const script = `import { runGroups } from '${import.meta.resolve('../../harness/runner.ts')}';
-console.error((await runGroups(${JSON.stringify(groups)}, 1)).join('\\n'));`;
+    { name: 'required', file: 'mixed', isRequired: true },
+    { name: 'optional', file: 'mixed' },
+    { name: 'one', file: 'mixed', row: '(a.b)' },
+    { name: 'none', file: 'mixed', row: 'no such row' },
+    ...['empty', 'exits', 'suite'].map(name => ({ name, file: name })),
+  ].map(({ file, ...each }) => ({ ...each, files: [`${folder}/${file}.mjs`] }));
+  writeFileSync(
+    `${folder}/run.mjs`,
+    `import { runGroups } from '${import.meta.resolve('../../harness/runner.ts')}';
+console.error((await runGroups(${JSON.stringify(groups)}, 1)).join('\\n'));`,
+  );
   // Node runs no files from within a test.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  writeFileSync(`${file}.run.mjs`, script);
-  const { stderr } = await promisify(execFile)(process.execPath, [`${file}.run.mjs`], { env });
-  assert.deepEqual(
-    stderr
-      .replace(/, \d+ s/g, '')
-      .trim()
-      .split('\n'),
-    [
-      'FAILED  required (1 of 3 tests)',
-      'FAILED  optional (1 of 2 tests)',
-      'PASSED  one (1 of 1 tests)',
-      'NO TEST none (0 of 0 tests)',
-    ],
-  );
+  const { stderr } = await promisify(execFile)(process.execPath, [`${folder}/run.mjs`], { env });
+  for (const line of [
+    /^FAILED +required \(1 of 3 /m,
+    /^FAILED +optional \(1 of 2 /m,
+    /^PASSED +one \(1 of 1 /m,
+    /^NO TEST none /m,
+    /^FAILED +empty /m,
+    /^FAILED +exits /m,
+    /^FAILED +suite /m,
+  ])
+    assert.match(stderr, line);
 });
