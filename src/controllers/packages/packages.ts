@@ -14,6 +14,7 @@ import { mpiPackages } from '../../model/releases.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { countText } from '../../model/text.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -71,7 +72,7 @@ function softwareGroup({ detectSoftware }: Parts): RoleGroup {
 
 function listGroup({ configDir, detectSoftware, nowMs }: Parts): RoleGroup {
   const base = { service, role: 'list', token: 0, step: '' };
-  const newBackoff = () => new Backoff(15_000, 1_800_000);
+  const newBackoff = () => new Backoff(longWaitMs(15_000), longWaitMs(1_800_000));
   let last: { goal: string; dpkg: string; report: ServiceReport } | undefined;
   let retries = newBackoff();
   return {

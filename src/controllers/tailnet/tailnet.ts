@@ -9,6 +9,7 @@ import { newProblem } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { someOf } from '../../model/text.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -19,7 +20,7 @@ const service = 'tailnet';
 const noticeDays = 30;
 
 /** Tailscale relays every new connection at first. If a direct path exists, it finds it within seconds. */
-const lastingMs = 55_000;
+const lastingMs = longWaitMs(55_000);
 
 const mayBeRelayed = (node: ViewNode) => isLaptop(node) || node.tags.relay === 'ok';
 
@@ -33,7 +34,7 @@ export class TailnetChecks implements RoleGroup {
     this.#api = api;
   }
 
-  restMs = () => 30_000;
+  restMs = () => longWaitMs(30_000);
 
   async pass(_host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const own = view.nodes.find(({ id }) => id === view.self.id);

@@ -25,6 +25,7 @@ import type { Condition, ServiceReport } from '../../model/report.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
 import { countText } from '../../model/text.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import { service, upgradeLog, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
@@ -47,7 +48,7 @@ import {
 import { canBootOnce, kernelsOf, needsReboot } from './survey.ts';
 
 /** How long a new agent must have run before it counts as working. */
-const settleMs = 15_000;
+const settleMs = longWaitMs(15_000);
 /** Time that a member has to pass its checks. Only time in contact with the cluster counts. */
 const checkTimeoutMs = 300_000;
 const unitFile = `/etc/systemd/system/${watchdogUnit}`;

@@ -13,6 +13,7 @@ import { oneLine } from '../../model/one-line.ts';
 import { problemText } from '../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf } from '../../model/service-error.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import type { Survey } from '../../model/upgrade.ts';
 import { service, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -161,7 +162,7 @@ export function updatesGroup(
   return {
     name: upgradeRoles.updates,
     isBackground: true,
-    restMs: () => 30_000,
+    restMs: () => longWaitMs(30_000),
     /** For the plan of an upgrade, to which `status` sends the operator. */
     notes: () => (debianProblem === undefined ? [] : [debianProblem]),
     async pass(host, view): Promise<readonly ServiceReport[]> {

@@ -7,6 +7,7 @@ import { rebootsIn } from '../../model/operations.ts';
 import { type Condition, hasCondition } from '../../model/report.ts';
 import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
 import { isRecent } from '../../model/time.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import { service, upgradeRoles } from '../../model/upgrade.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { isBeingUpgraded, problemOf } from '../reboot/reboot.ts';
@@ -15,7 +16,7 @@ import { passingDisruptions } from './plan.ts';
 /** Time until a skipped member that takes jobs again gets its next turn. */
 const skipMs = 600_000;
 /** An upgrade does not wait longer for a member that is away. It can be short, because the member catches up when it returns. */
-const absenceMs = 60_000;
+const absenceMs = longWaitMs(60_000);
 const operatorsReboot = 'waiting for a reboot that an operator has requested';
 
 export interface Member extends UpgradeProgress {
