@@ -13,6 +13,8 @@ export const capabilities = [
   'logins',
   /** It will report at which site it is. */
   'measures-distance',
+  /** It has MySQL, so it never gets the packages for the accounting. */
+  'mysql',
   /** It tells the other members which user opens a connection. */
   'private-ports',
   'restic',

@@ -6,6 +6,7 @@ import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { tryRun } from '../../host/run-checked.ts';
 import type { Capability, Facts } from '../../model/facts.ts';
+import { hasMysql, installedOn } from '../apt/apt.ts';
 
 /** A role needs its daemon and munge. Accounting needs slurmdbd and MariaDB. */
 export async function slurmCapabilities(host: Host): Promise<Capability[]> {
@@ -14,6 +15,8 @@ export async function slurmCapabilities(host: Host): Promise<Capability[]> {
   const found: Capability[] = [];
   if (await has('slurmctld')) found.push('slurm-controller');
   if ((await has('slurmdbd')) && (await has('mariadbd'))) found.push('slurm-accounting');
+  else if ((await has('dpkg-query')) && (await installedOn(host).then(hasMysql, () => false)))
+    found.push('mysql');
   if (await has('slurmd')) found.push('slurm-worker');
   return found.includes('slurm-worker') && (await canConfine(host)) ? [...found, 'slurm-cgroups'] : found;
 }

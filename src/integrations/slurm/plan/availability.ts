@@ -20,6 +20,7 @@ import { isLaptop } from '../../../model/tags.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { service } from '../names.ts';
 import {
+  canAccount,
   controllerAssignment,
   controllerCandidates,
   controllerNode,
@@ -88,12 +89,15 @@ function survives(after: ClusterView): boolean {
 function missingStandby(view: ClusterView, holder: ViewNode): Problem | undefined {
   const after = withoutMember(view, holder);
   if (!hasQuorum(after) || survives(after)) return undefined;
+  // The setup leaves MySQL where it is, so nobody could follow the fix.
+  const isExcused = ({ capabilities }: ViewNode) => canAccount(holder) && capabilities.includes('mysql');
   const others = view.nodes.filter(
     each =>
       each !== holder &&
       each.standing === 'voter' &&
       each.capabilities.includes('slurm-controller') &&
-      !isLaptop(each),
+      !isLaptop(each) &&
+      !isExcused(each),
   );
   const other = others.find(each => !isHere(each) || isEvacuating(each)) ?? others[0];
   return other && newProblem('slurm-no-failover', { holder: holder.name, member: other.name });

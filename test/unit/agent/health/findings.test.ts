@@ -51,6 +51,18 @@ test('a standby that cannot take over shows in the answer, and a SLURM without o
   );
 });
 
+test('a voter without the packages for the accounting is a warning, unless it has MySQL', () => {
+  const scene = new Scene('a', 'b', 'c');
+  scene.settings = { ...scene.settings, slurm: { version: 1, settings: { accounting: { enabled: true } } } };
+  scene.change('a', { capabilities: ['slurm-controller', 'slurm-accounting'] });
+  scene.change('b', { capabilities: ['slurm-controller', 'mysql'] });
+  const problems = () => scene.findings().map(({ code, member }) => `${code} ${member}`);
+  assert.deepEqual(problems(), ['slurm-no-failover c']);
+  scene.change('c', { capabilities: ['slurm-controller', 'mysql'] });
+  assert.deepEqual(problems(), []);
+  assert.match(scene.after(300).lineOf('failover'), /losing a would stop SLURM/);
+});
+
 test('a dead machine is one problem with its consequences', () => {
   const scene = new Scene('a', 'b', 'c');
   scene.report('a', 'users', 'accounts', failing(newProblem('unexpected', { cause: 'stale' })));

@@ -24,6 +24,7 @@ export class Scene {
   nodes: ViewNode[];
   operations: OperationView[] = [];
   nowMs = 0;
+  settings: ClusterView['settings'] = { home: { version: 1, settings: { storage: 'replicated' } } };
   readonly #names: readonly string[];
   readonly #onsets = new Onsets();
   readonly #goneAtMs = new Map<string, number>();
@@ -56,7 +57,7 @@ export class Scene {
       operations: this.operations,
       nowMs: this.nowMs,
       assignments: [{ service: 'slurm', role: 'controller', node: first, token: 5, exclusive: true }],
-      settings: { home: { version: 1, settings: { storage: 'replicated' } } },
+      settings: this.settings,
       storage: storageOn(first, second),
     });
   }
