@@ -1,4 +1,5 @@
 // Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/operations/upgrade.
+
 import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
 import { copyLossText } from '../../integrations/drbd/kernels.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';
@@ -7,6 +8,7 @@ import { isHere } from '../../model/drains.ts';
 import type { RequestName, RequestOf } from '../../model/requests.ts';
 import { ifReadable } from '../../model/section.ts';
 import { messageOf } from '../../model/service-error.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import { changeShape, openWindow, type Survey } from '../../model/upgrade.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { leftOutText, planFrom, withArrears } from '../../operations/upgrade/plan.ts';
@@ -17,7 +19,7 @@ import { decide, memberNamed, refusalTexts, refuseConflict } from '../request/de
 import type { AdminContext, Handler } from '../request/handler.ts';
 import { invalid, rejected } from '../request/refusal.ts';
 
-const scheduleCheckMs = 20_000;
+const scheduleCheckMs = longWaitMs(20_000);
 /** Time between attempts within one window. */
 const scheduleRetryMs = 3_600_000;
 
