@@ -124,7 +124,7 @@ class Trial extends FleetWorld {
 
 scenario(
   'S90: upgrades, reboots and removals end and spare the quorums, whatever fails or stays off',
-  6,
+  7,
   async seed => {
     const trial = new Trial(seed, 3 + (seed % 3));
     const { world } = trial;
@@ -142,7 +142,8 @@ scenario(
       await trial.act(absent);
     }
     await world.run(2 * minuteMs + 5000);
-    await trial.untilEnded(100 * minuteMs);
+    // A reboot waits an hour for an absent member, which takes most of a run. With every tenth seed, the member returns before that.
+    if (seed % 10 !== 0) await trial.untilEnded(100 * minuteMs);
     if (absent) trial.powerOn(absent);
     await world.run(30_000);
     await trial.untilEnded(45 * minuteMs);
