@@ -6,8 +6,6 @@ export const buildTimeoutMs = 2_700_000;
 export const controlReadyTimeoutMs = 30_000;
 /** Timeout for signing in. It needs only a few round trips, but the tests may run on two busy cores. */
 export const joinTimeoutMs = 60_000;
-/** Timeout until other nodes see a new node. The control server notifies them immediately. */
-export const seenTimeoutMs = 30_000;
 /** Timeout for a `headscale` command, which connects to the server's unix socket. */
 export const controlCommandTimeoutMs = 20_000;
 /** Number of failed logouts in a row after which tailscaled is restarted. Each attempt takes about 100 ms, and the second one usually succeeds. */

@@ -60,6 +60,13 @@ export class TailnetHost {
     await this.#child?.exited;
   }
 
+  /** Makes the host a machine that has never been on a tailnet or in a cluster. */
+  async forget(): Promise<void> {
+    await this.kill();
+    await exec(this.host, 'find /var/lib/clusteros /etc/clusteros /run/tailscale -mindepth 1 -delete');
+    await this.start();
+  }
+
   logTail(): string {
     return this.#child?.stdout.slice(-25).join('\n') ?? '';
   }

@@ -2,9 +2,7 @@
 // connected by a network that does not use tailnet addresses.
 import { tailscaleLocalApi } from '../../../src/integrations/tailscale/local-api.ts';
 import type { Status } from '../../../src/integrations/tailscale/schemas.ts';
-import { serviceLab } from '../agents/service-cluster.ts';
-import { startCluster } from '../cluster/start.ts';
-import type { Lab } from '../lab/lab.ts';
+import { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
 import { ControlServer } from './control-server.ts';
 import { TailnetHost } from './tailnet-host.ts';
@@ -27,11 +25,10 @@ export class TailnetLab {
   /**
    * Compiles missing programs, and then starts all hosts, without signing them in.
    * @param count number of hosts on the tailnet
-   * @param installed how many of them get systemd and the package
    */
-  static async start(count: number, installed = 0): Promise<TailnetLab> {
+  static async start(count: number): Promise<TailnetLab> {
     buildTools();
-    const lab = await startCluster({ ...serviceLab(count + 1, installed), wire: groundWire });
+    const lab = await Lab.start({ hosts: count + 1, wire: groundWire });
     try {
       const hosts = lab.hosts.map(host => new TailnetHost(host));
       const control = new ControlServer((hosts.pop() as TailnetHost).host);
@@ -43,19 +40,21 @@ export class TailnetLab {
     }
   }
 
-  async stop(): Promise<void> {
-    await this.lab.stop();
-  }
-
   /** Signs the host in with tailscale-auth and a new single-use key. Resolves with the used key. */
   async join(host: TailnetHost): Promise<string> {
     const key = await this.giveKey(host);
+    await this.signIn(host);
+    return key;
+  }
+
+  /** Runs tailscale-auth with the settings that the host has. Resolves with its output. */
+  async signIn(host: TailnetHost): Promise<string> {
     const { exitCode, stdout, stderr } = await host.boot('tailscale-auth', '--timeout', '45s');
     if (exitCode !== 0)
       throw new Error(
         `${host.host.name} could not sign in: ${stdout}${stderr}\n${host.logTail()}\n${this.control.logTail()}`,
       );
-    return key;
+    return `${stdout}${stderr}`;
   }
 
   /** Creates a single-use key and writes it to the settings of the host. */
@@ -63,6 +62,15 @@ export class TailnetLab {
     const key = await this.control.createKey({ tags: [tag] });
     host.writeSettings({ TAILSCALE_AUTHKEY: key, TAILSCALE_LOGIN_SERVER: this.control.url });
     return key;
+  }
+
+  /** Writes the settings of a device that belongs to a person, and has no tag. @param key default: a new one */
+  async giveOwner(host: TailnetHost, key?: string): Promise<void> {
+    host.writeSettings({
+      TAILSCALE_AUTHKEY: key ?? (await this.control.createKey({})),
+      TAILSCALE_LOGIN_SERVER: this.control.url,
+      TAILSCALE_TAGS: '',
+    });
   }
 
   seenBy(host: TailnetHost): Promise<Status> {

@@ -239,6 +239,14 @@ test('a machine without systemd is told what it lacks', async t => {
   assert.match(`${found?.state} ${found?.text}`, /^note .*without users, firewall, SLURM/);
 });
 
+test('a machine that is alone in its cluster passes, with a note', async t => {
+  const machine = await healthyMachine(t);
+  machine.members = machine.members.slice(0, 1);
+  const found = await findingsOf(machine);
+  assert.equal(found.find(({ stage }) => stage === 'peers')?.state, 'note');
+  assert.equal(found.at(-1)?.stage, 'k3s');
+});
+
 test('a check that only warns does not stop the later checks', async t => {
   const machine = await healthyMachine(t);
   machine.host.programs.set('timedatectl', () => ({ stdout: 'no\n' }));

@@ -1,6 +1,5 @@
 // Contract of tailscaled's LocalAPI: the tests that the real tailscaled and the fake must both pass.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import {
   type LocalApi,
   type LocalApiError,
@@ -11,23 +10,19 @@ import { membersIn } from '../../../src/integrations/tailscale/schemas.ts';
 export interface LocalApiFixture {
   /** Socket of a running tailscaled whose tailnet has at least one peer. This node and the peer have the tag tag:cluster. */
   readonly socket: string;
-  /** Returns the stable ID and the IPv4 address of a peer. */
-  peer(): Promise<{ readonly stableId: string; readonly address: string }>;
+  /** The stable ID and the IPv4 address of a peer. */
+  readonly peer: { readonly stableId: string; readonly address: string };
 }
 
-/** Declares the suite. @param makeFixture called once, in the first test */
-export function localApiSuite(
+/** Declares the suite, and resolves when it has run. @param declareTest `test`, or that of a running test */
+export async function localApiSuite(
   name: string,
-  makeFixture: () => Promise<LocalApiFixture>,
-  options: { readonly skip?: string; readonly timeout?: number } = {},
-): void {
-  let made: Promise<LocalApiFixture> | undefined;
-  const declare = (title: string, run: (api: LocalApi, fixture: LocalApiFixture) => Promise<void>) =>
-    test(`${name}: ${title}`, options, async () => {
-      made ??= makeFixture();
-      const fixture = await made;
-      await run(tailscaleLocalApi(fixture.socket), fixture);
-    });
+  fixture: LocalApiFixture,
+  declareTest: (title: string, run: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const tests: Promise<void>[] = [];
+  const declare = (title: string, run: (api: LocalApi) => Promise<void>) =>
+    tests.push(declareTest(`${name}: ${title}`, () => run(tailscaleLocalApi(fixture.socket))));
 
   declare('the status contains the address, stable ID and tags of this machine', async api => {
     const { BackendState, Self: self } = await api.status({ peers: false });
@@ -38,15 +33,15 @@ export function localApiSuite(
     assert.ok(!(Date.parse(self.KeyExpiry) > 0), 'the key of a tagged node does not expire');
   });
 
-  declare('the status lists the peers only on request', async (api, fixture) => {
-    const { stableId, address } = await fixture.peer();
+  declare('the status lists the peers only on request', async api => {
+    const { stableId, address } = fixture.peer;
     assert.deepEqual((await api.status({ peers: false })).Peer, []);
     const peer = membersIn(await api.status(), 'tag:cluster').find(({ ID }) => ID === stableId);
     assert.equal(peer?.TailscaleIPs[0], address);
   });
 
-  declare('whois finds a peer by its address, with and without a port', async (api, fixture) => {
-    const { stableId, address } = await fixture.peer();
+  declare('whois finds a peer by its address, with and without a port', async api => {
+    const { stableId, address } = fixture.peer;
     for (const asked of [address, `${address}:7443`]) {
       const who = await api.whois(asked);
       assert.equal(who?.stableId, stableId);
@@ -70,9 +65,10 @@ export function localApiSuite(
     assert.match((await api.prefs()).ControlURL, /^https?:/);
   });
 
-  declare('a missing socket is reported as no-socket', async (_api, fixture) => {
+  declare('a missing socket is reported as no-socket', async () => {
     const other = tailscaleLocalApi(`${fixture.socket}.none`);
     for (const ask of [other.status(), other.whois('100.64.0.1')])
       await assert.rejects(ask, (error: LocalApiError) => error.stage.name === 'no-socket');
   });
+  await Promise.all(tests);
 }
