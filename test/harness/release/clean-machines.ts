@@ -29,10 +29,6 @@ export interface CleanOptions {
   readonly suites?: readonly string[];
   /** What the machines have already. */
   readonly packages?: readonly string[];
-  /** Whether the release has clusteros-slurm. The first build takes ten minutes. */
-  readonly ownSlurm?: boolean;
-  /** Whether its Apptainer can run containers. */
-  readonly realApptainer?: boolean;
   /** If false, the site has only Debian's packages, and `initLine` is empty. */
   readonly hasRelease?: boolean;
 }
@@ -46,7 +42,7 @@ printf 'ID=ubuntu\\nID_LIKE=debian\\nVERSION_ID="26.04"\\nVERSION_CODENAME=resol
 export const lineIn = (output: string) => /^f=.* init$/m.exec(output)?.[0] ?? '';
 
 export async function startCleanMachines(options: CleanOptions = {}) {
-  const { suites: given = ['trixie', 'trixie', 'trixie'], packages = [], ownSlurm = false } = options;
+  const { suites: given = ['trixie', 'trixie', 'trixie'], packages = [] } = options;
   const suites = [...given, 'trixie'];
   const treeOf = (suite: string) =>
     treeWith(suite, [
@@ -64,10 +60,7 @@ export async function startCleanMachines(options: CleanOptions = {}) {
   const [a, b, c, server] = lab.hosts as [Host, Host, Host, Host];
   const site = new Site(server.ip);
   for (const [path, debs] of pools) site.publish(path, debs);
-  const built =
-    options.hasRelease === false
-      ? ''
-      : site.release({ VERSION: '0.3.0', SLURM: ownSlurm ? '1' : '0' }, options.realApptainer);
+  const built = options.hasRelease === false ? '' : site.release({ VERSION: '0.3.0' });
   for (const [at, host] of lab.hosts.entries()) {
     await untilBooted(host);
     site.useAsMirror(host, pathOf(suites[at]));

@@ -91,13 +91,9 @@ export class Site {
   }
 
   /** Runs the build of `make release`. */
-  release(
-    settings: Readonly<Record<string, string>>,
-    hasRealApptainer = false,
-    checkout = join(import.meta.dirname, '../../..'),
-  ): string {
+  release(settings: Readonly<Record<string, string>>): string {
     const env = {
-      ...this.standIns(hasRealApptainer),
+      ...this.standIns(),
       URL: `${this.url}/release`,
       OUT: join(this.folder, 'release'),
       SIGNING_KEY: this.keyFile,
@@ -107,7 +103,7 @@ export class Site {
       RELEASE: '0',
       ...settings,
     };
-    return must(process.execPath, [join(checkout, 'deploy/release/build.ts')], {
+    return must(process.execPath, [join(import.meta.dirname, '../../../deploy/release/build.ts')], {
       env,
       timeoutMs: 3_600_000,
     });
@@ -179,7 +175,9 @@ export function upgradePackages(tree: string, host: Host): readonly string[] {
   const status = host.readFile('/var/lib/dpkg/status');
   using work = mkdtempDisposableSync(join(tmpdir(), 'dpkg-'));
   writeFileSync(join(work.path, 'status'), status);
-  const names = status.match(/^Package: .*/gm) ?? [];
+  // The stand-ins that other tests have left on the host make no difference.
+  const real = status.split('\n\n').filter(each => !each.includes('Maintainer: test\n'));
+  const names = real.join('\n').match(/^Package: .*/gm) ?? [];
   return download(tree, [tree, ...names], join(work.path, 'status'), ['full-upgrade']);
 }
 

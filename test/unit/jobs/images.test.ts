@@ -1,4 +1,4 @@
-// Tests how an image's name becomes a digest. The server here asks for a token as Docker Hub does. test/faults/fleet/containers.test.ts has
+// Tests how an image's name becomes a digest. The server here asks for a token as Docker Hub does. test/faults/setup/images.rows.ts has
 // real registries.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Tests what counts as a security update, and what a member says about software that lacks fixes. faults/fleet/security.test.ts uses real apt.
+// Tests what counts as a security update, and what a member says about software that lacks fixes. faults/setup/security.rows.ts uses real apt.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { supportFields } from '../../../deploy/package/security-fields.ts';

@@ -1,4 +1,4 @@
-// The rules of an upgrade. test/faults/fleet runs upgrades on real machines.
+// The rules of an upgrade. test/faults/setup runs upgrades on real machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requests } from '../../../src/agent/admin/requests.ts';

@@ -1,4 +1,4 @@
-// The checks before a machine joins. test/faults/fleet runs them on real machines.
+// The checks before a machine joins. test/faults/setup runs them on real machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClusterFacts, invitationFrom, invitationText } from '../../../src/agent/identity/invitation.ts';
