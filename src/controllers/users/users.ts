@@ -21,6 +21,7 @@ import type { ServiceReport } from '../../model/report.ts';
 import { reportText, withProblems } from '../../model/report.ts';
 import { messageOf, problemFrom } from '../../model/service-error.ts';
 import { countText } from '../../model/text.ts';
+import { longWaitMs } from '../../model/time-scale.ts';
 import type { UserSettings } from '../../model/users.ts';
 import {
   changesBetween,
@@ -51,7 +52,7 @@ import { keepGrants, overlapRefusal, overlapsOn } from './subordinate-ids.ts';
 
 const service = 'users';
 /** Interval between passes while all is well. A pass runs sshd, and several programs for each user. */
-const accountsRestMs = 120_000;
+const accountsRestMs = longWaitMs(120_000);
 
 /** Changes when somebody edits the accounts, or who may log in, on this machine. */
 const accountFiles = async (host: Host) =>
