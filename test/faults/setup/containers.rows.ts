@@ -55,7 +55,7 @@ export function containerRows(row: Row<Mixed>): void {
     const srun = `${plain} --container-image='${registry.address}#lab/box:1'`;
     assert.match(await ada(`${srun} sh -c 'exit 3'`), /exit 3\n$/);
     const print = `sh -c 'printf "[%s]" $file $scratch "$@"' sh "it's" '' '$HOME'`;
-    assert.equal(await ada(`file=a scratch=b ${srun} ${print}`), "[a][b][it's][][$HOME]");
+    assert.equal(await ada(`file=a scratch=b ${srun} ${print}`), "[a][b][it's][][$HOME]\n");
     assert.equal(await ada(`${srun} --container-entrypoint x`), 'entered x\n');
     assert.match(await ada(`PATH=/mine:$PATH ${srun} --container-env=PATH /bin/env`), /^PATH=\/mine:/m);
     assert.equal(

@@ -148,7 +148,7 @@ export function listRows(row: Row<{ site: Site }>): void {
       );
       await assertExits(6, a, addOnD('newcomer'));
       await shows(a, 'not-installed', notInstalled(/the disk is full/));
-      assert.equal(await asRoot(d, states), 'half-configured half-configured ');
+      assert.equal(await asRoot(d, states), 'half-configured half-configured \n');
       await cure();
       for (const name of [...names.split(' '), 'newcomer']) await untilVersions([d], name, ['1']);
     },

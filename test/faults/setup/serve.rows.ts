@@ -28,7 +28,7 @@ export function serveRows(row: Row<Mixed>): void {
     ])
       assert.equal(
         await asRoot(a, `curl -s --path-as-is -o /dev/null -w '%{http_code}' ${served.url}/${path}`),
-        '404',
+        '404\n',
         path,
       );
 

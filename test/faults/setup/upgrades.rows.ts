@@ -56,6 +56,7 @@ export function upgradeRows(row: Row<{ site: Site }>): void {
       await boot();
       await untilVersions([b, d], 'editor', ['2', '2']);
       await untilUpgrade('done', a);
+      await asRoot(c, 'apt-mark unhold library');
       assert.deepEqual(await versionsOf([b, c, d], 'library'), ['2', '1', '2']);
     },
   );

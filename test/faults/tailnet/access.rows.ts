@@ -19,7 +19,7 @@ const untilPageAnswers = (status: string, laptop: Host, ip: string) =>
   untilOutput(
     laptop,
     `curl -s -m 5 -o /dev/null -w '%{http_code}' http://${ip}:745/`,
-    new RegExp(`^${status}$`),
+    new RegExp(`^${status}\\n$`),
   );
 
 export function accessRows(row: Row<Tailnet>): void {
@@ -111,9 +111,9 @@ export function accessRows(row: Row<Tailnet>): void {
     async ({ a, laptop }) => {
       const origin = `http://${await ipOf(a)}:745`;
       const curl = "curl -s -o /dev/null -w '%{http_code} %{redirect_url}' -H 'Host: other:745'";
-      assert.equal(await asRoot(laptop, `${curl} ${origin}/`), `302 ${origin}/`);
+      assert.equal(await asRoot(laptop, `${curl} ${origin}/`), `302 ${origin}/\n`);
       const post = "-H 'Content-Type: application/json' -d '{}'";
-      assert.equal(await asRoot(laptop, `${curl} ${post} ${origin}/api/notebooks`), '403 ');
+      assert.equal(await asRoot(laptop, `${curl} ${post} ${origin}/api/notebooks`), '403 \n');
     },
   );
 
