@@ -60,8 +60,9 @@ systemctl disable --now ssh.service; systemctl enable --now ssh.socket`,
 sed -i -E 's/^(passwd|group):.*/& extrausers/' /etc/nsswitch.conf
 echo dave:x:30001:30001::/cluster/home/dave:/bin/bash >/var/lib/extrausers/passwd`,
   );
-  for (const host of [a, b]) await shortenWaits(host);
   const before = { a: await stateOf(a), b: await stateOf(b) };
+  // A purge deletes the drop-in for this.
+  await shortenWaits(a);
   const login = (name: string, { ip }: Host, script: string) =>
     attempt(
       server,
@@ -73,6 +74,7 @@ echo dave:x:30001:30001::/cluster/home/dave:/bin/bash >/var/lib/extrausers/passw
   await asRoot(a, 'clusterctl user add ada --ssh-key key.pub');
   const firstLogin = (await login('ada', a, 'pwd')).text;
   const withoutConsent = { ...(await type(b, init.stdout)), changes: await changesOn(b, before.b) };
+  await shortenWaits(b);
   await succeeds(b, `${init.stdout} --yes`);
   await waitForHealthy(a);
   return {
@@ -93,9 +95,10 @@ echo dave:x:30001:30001::/cluster/home/dave:/bin/bash >/var/lib/extrausers/passw
 export const startUsed = () => startWithRelease({ packages }, setUp);
 
 export function leaveRow(row: Row<Used>): void {
-  row('each machine leaves, and is as it was before', async ({ a, b, before, login, spend }) => {
+  row('each machine leaves, and is as it was before', async ({ a, b, site, before, login, spend }) => {
     spend();
-    await asRoot(a, 'clusterctl package add libpmix-dev');
+    site.publish('debian', [{ name: 'lab-tool' }]);
+    await asRoot(a, 'clusterctl package add lab-tool');
     await login('ada', a, 'echo thesis >thesis.tex');
     await followDocs('Leave the cluster', shellOn(b, '/root'));
     await waitForHealthy(a);
