@@ -91,7 +91,10 @@ row(
       await joinLine(a),
       /\/home\/bob: \d+ files .* will get the new ID.*bob must get another UID/s,
     );
-    assert.equal(await asRoot(b, 'findmnt /cluster || pgrep slurmd || echo nothing'), 'nothing\n');
+    assert.equal(
+      await asRoot(b, 'findmnt /cluster || ls /etc/slurm/slurm.conf 2>/dev/null || echo nothing'),
+      'nothing\n',
+    );
     await logOut();
     await asRoot(a, 'clusterctl wait --for members=2 --for healthy');
     assert.equal(await asRoot(b, "stat -c '%u %U' /home/bob/notes; id -un 1000"), '10000 bob\nalice\n');

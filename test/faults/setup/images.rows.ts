@@ -74,7 +74,8 @@ export function imageRows(row: Row<Mixed>): void {
     const empty = await inject(
       scripted(a, {
         cause: `cd /scratch/ada; fallocate -l 16M room; ${fill}; rm room; sync -f .`,
-        proof: '(( $(df --output=avail -m /scratch | tail -n 1) < 40 ))',
+        // Her quota ends before the disk does, so df would not show it.
+        proof: 'cd /scratch/ada; trap "rm -f probe" EXIT; ! fallocate -l 40M probe',
         cure: 'rm /scratch/ada/fill-*; sync -f /scratch',
       }),
     );

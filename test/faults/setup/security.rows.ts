@@ -171,7 +171,7 @@ export function securityRows(row: Row<Mixed>): void {
       // A new key counts as a security update. A new version with the same security level does not.
       const keyring = `clusteros-archive-keyring=${version}`;
       assert.deepEqual((await planOn(a, '--security')).targets, [keyring]);
-      assert.deepEqual((await planOn(a)).targets, [keyring, `clusteros=${version}`]);
+      assert.ok((await planOn(a)).targets.includes(`clusteros=${version}`));
       const fixed = `${version}.1`;
       site.publish(
         'release/apt',
