@@ -68,10 +68,10 @@ export const followed: ReadonlySet<string> = new Set(
 export const notRun: Readonly<Record<string, string>> = {
   'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
   'chattr -a': 'needs a folder; faults/copies/power.rows.ts runs it on one',
-  poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
+  poweroff: 'needs a virtual machine; the tests in vm/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release',
-  'git pull && make serve': 'faults/fleet/serve.test.ts changes its clone, and runs the second command',
-  'make serve': 'faults/fleet/serve.test.ts runs it in a clone, and not on a lab host',
+  'git pull && make serve': 'faults/setup/serve.rows.ts changes its checkout, and runs the second command',
+  'make serve': 'faults/setup/served.ts runs it in a copy of the checkout, and not on a lab host',
   'clusterctl package add conntrack drbd-utils nfs-kernel-server xfsprogs':
     'the lab hosts have these packages already',
 };

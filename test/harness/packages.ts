@@ -1,6 +1,6 @@
 // The Debian packages that test/run.ts installs before it runs tests. Some packages are left out on purpose, because they would change this
-// computer at its next boot: cloud-init, docker-registry, mariadb-server, prometheus and qemu-user-static. Tests that need a missing package are skipped
-// with the reason.
+// computer at its next boot: cloud-init, docker-registry and prometheus. A test that needs one of them fails,
+// and names it. .ci/install installs them too.
 import { kernelPackages } from './kernel/build.ts';
 import { clusterPackages } from './lab/requirements.ts';
 
@@ -43,6 +43,14 @@ export const suitePackages: Readonly<Record<string, readonly string[]>> = {
     'zsh',
   ],
   e2e: journeys,
-  faults: [...journeys, 'apache2-utils', 'chromium', 'iptables'],
+  faults: [
+    ...journeys,
+    'apache2-utils',
+    'binutils-aarch64-linux-gnu',
+    'chromium',
+    'gcc-aarch64-linux-gnu',
+    'iptables',
+    'libc6-dev-arm64-cross',
+  ],
   vm: [...virtualMachines, ...k3sCompiler, 'libfaketime', 'ovmf'],
 };
