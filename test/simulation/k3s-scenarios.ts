@@ -11,16 +11,16 @@ scenario('S60: a Kubernetes cluster grows from one machine to five', 20, async s
   return world;
 });
 
-scenario('S60b: the leader crashes at any time while the cluster grows', 20, seed =>
-  atEachDecision(seed, after => grown(new K3sWorld(seed, 1).crashAfter(after))),
+crashScenario('S60b: the leader crashes at any time while the cluster grows', 32, (seed, after) =>
+  grown(new K3sWorld(seed, 1).crashAfter(after)),
 );
 
-scenario('S60c: the leader crashes at any time while three machines start', 20, seed =>
-  atEachDecision(seed, after => ready(new K3sWorld(seed, 3).crashAfter(after), 3)),
+crashScenario('S60c: the leader crashes at any time while three machines start', 20, (seed, after) =>
+  ready(new K3sWorld(seed, 3).crashAfter(after), 3),
 );
 
-scenario('S60d: an agent crashes after any command or file write', 20, seed =>
-  atEachDecision(seed, after => shrunk(new K3sWorld(seed, 3).crashAfterEffect(after), 0)),
+crashScenario('S60d: an agent crashes after any command or file write', 20, (seed, after) =>
+  shrunk(new K3sWorld(seed, 3).crashAfterEffect(after), 0),
 );
 
 // In S60d, the agent is often back before k3s has written anything.
@@ -43,9 +43,8 @@ scenario(
   },
 );
 
-scenario('S61: the first server loses power in any phase of its start', 20, seed =>
-  each(founderPhases, phase => founderLost(seed, phase)),
-);
+// Twenty seeds for each phase.
+scenario('S61: the first server loses power in any phase of its start', 160, founderLost);
 
 scenario('S61b: all machines lose power and come back one after another', 20, async seed => {
   const kube = await ready(new K3sWorld(seed, 5), 3);
@@ -95,16 +94,12 @@ scenario('S62: a reinstalled machine becomes ready under its old name', 20, asyn
   return kube.world;
 });
 
-scenario('S63: a node is drained and resumed while the leader crashes', 20, seed =>
-  atEachDecision(seed, after => drained(seed, after)),
-);
+crashScenario('S63: a node is drained and resumed while the leader crashes', 5, drained);
 
-scenario('S64: a fourth machine replaces a lost server', 20, seed =>
-  atEachDecision(seed, after => replaced(seed, after)),
-);
+crashScenario('S64: a fourth machine replaces a lost server', 20, replaced);
 
-scenario('S65: etcd keeps its quorum while the number of servers changes', 20, seed =>
-  atEachDecision(seed, after => shrunk(new K3sWorld(seed, 3), after)),
+crashScenario('S65: etcd keeps its quorum while the number of servers changes', 54, (seed, after) =>
+  shrunk(new K3sWorld(seed, 3), after),
 );
 
 scenario('S66: all nodes become ready after many faults', 10, async seed => {
@@ -152,13 +147,9 @@ scenario('S67: all nodes become ready after changed roles, drains and crashes', 
   return world;
 });
 
-scenario('S68: another machine replaces one that cannot be a server', 20, seed =>
-  atEachDecision(seed, after => unfit(seed, after)),
-);
+crashScenario('S68: another machine replaces one that cannot be a server', 20, unfit);
 
-scenario('S68b: another machine replaces a server that was lost while it joined', 20, seed =>
-  atEachDecision(seed, after => lostBeforeJoined(seed, after)),
-);
+crashScenario('S68b: another machine replaces a server that was lost while it joined', 32, lostBeforeJoined);
 
 function rolesBy(any: <Thing>(things: readonly Thing[]) => Thing | undefined, name: string) {
   const role = any(['server', 'agent', 'none', undefined]);
@@ -211,34 +202,24 @@ async function grown(kube: K3sWorld): Promise<K3sWorld> {
   return kube;
 }
 
-/** Number of consecutive seeds that together cover each change once. */
-const stride = 20;
-
-/** Repeats a run, and each time crashes the leader after a later change. Stops when a run ends before the crash. */
-function atEachDecision(seed: number, run: (after: number) => Promise<K3sWorld>): Promise<Finished> {
-  const firsts = (function* () {
-    for (let after = 1 + (seed % stride); ; after += stride) yield after;
-  })();
-  return each(firsts, async after => {
-    const kube = await run(after);
-    return { kube, isLast: !kube.hasCrashed };
+/**
+ * Defines a scenario whose seed chooses the moment of a crash. `stride` consecutive seeds cover each moment once.
+ * @param stride a seed needs only one run as long as there are no more moments than this
+ */
+function crashScenario(
+  title: string,
+  stride: number,
+  run: (seed: number, after: number) => Promise<K3sWorld>,
+): void {
+  scenario(title, Math.max(20, stride), async seed => {
+    const hashes: string[] = [];
+    for (let after = 1 + (seed % stride); ; after += stride) {
+      const { world, momentsAfterCrash } = await run(seed, after);
+      assert.ok(after + momentsAfterCrash > 0, 'the run has no moment for a crash');
+      hashes.push(world.traceHash());
+      if (momentsAfterCrash < stride) return { traceHash: () => hashes.join(' '), events: world.events };
+    }
   });
-}
-
-/** Runs the cases in order, until a run reports that it was the last. */
-async function each<Case>(
-  cases: Iterable<Case>,
-  run: (which: Case) => Promise<{ readonly kube: K3sWorld; readonly isLast: boolean }>,
-): Promise<Finished> {
-  const hashes: string[] = [];
-  let events: Finished['events'] = [];
-  for (const which of cases) {
-    const { kube, isLast } = await run(which);
-    hashes.push(kube.world.traceHash());
-    events = kube.world.events;
-    if (isLast) break;
-  }
-  return { traceHash: () => hashes.join(' '), events };
 }
 
 /** The phases in which the first server loses power. Each function returns true once its phase is reached. */
@@ -253,7 +234,8 @@ const founderPhases: readonly ((kube: K3sWorld) => boolean)[] = [
   kube => kube.k3s.etcd.voters.length === 2,
 ];
 
-async function founderLost(seed: number, isDue: (kube: K3sWorld) => boolean) {
+async function founderLost(seed: number): Promise<Finished> {
+  const isDue = founderPhases[seed % founderPhases.length] ?? assert.fail();
   const kube = new K3sWorld(seed, 3);
   kube.world.bootAll();
   await kube.until(() => isDue(kube), 60_000, 'the phase is reached');
@@ -262,7 +244,7 @@ async function founderLost(seed: number, isDue: (kube: K3sWorld) => boolean) {
   await kube.run(2000 + kube.world.random() * 40_000);
   kube.world.boot(founder);
   await kube.settle(3, 600_000);
-  return { kube, isLast: false };
+  return kube.world;
 }
 
 async function drained(seed: number, after: number): Promise<K3sWorld> {

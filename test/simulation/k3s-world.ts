@@ -83,6 +83,7 @@ export class K3sWorld {
   #crashAt = 0;
   #effects = 0;
   #crashAtEffect = 0;
+  #hasCrashed = false;
   #tickedAtMs = 0;
 
   constructor(seed: number, nodes: number) {
@@ -112,8 +113,10 @@ export class K3sWorld {
     return this;
   }
 
-  /** True once the requested crash has happened. */
-  hasCrashed = false;
+  /** How many later moments this run has offered for the requested crash. */
+  get momentsAfterCrash(): number {
+    return this.#crashAtEffect > 0 ? this.#effects - this.#crashAtEffect : this.#decisions - this.#crashAt;
+  }
 
   machineOf({ name }: Machine): MemoryMachine {
     const found = [...this.k3s.machines.values()].find(each => each.name === name);
@@ -226,8 +229,8 @@ export class K3sWorld {
     const state = this.world.leader()?.agent?.state;
     if (!state || state === this.#counted) return;
     this.#counted = state;
-    const { assignments, operations, secrets } = state;
-    const text = JSON.stringify([assignments, operations, Object.keys(secrets)]);
+    const { assignments, operations, drains, secrets } = state;
+    const text = JSON.stringify([assignments, operations, drains, Object.keys(secrets)]);
     // Ignore changes before the first assignment. Other scenarios cover how a cluster is founded.
     if (text === this.#decided || (assignments.length === 0 && Object.keys(secrets).length === 0)) return;
     this.#decided = text;
@@ -237,7 +240,7 @@ export class K3sWorld {
   }
 
   #crash(machine: Machine): void {
-    this.hasCrashed = true;
+    this.#hasCrashed = true;
     machine.crash();
     this.world.timeline.after(500 + this.world.random() * 4000, () => this.world.boot(machine));
   }
@@ -245,10 +248,8 @@ export class K3sWorld {
   #onEffect(name: string): void {
     this.#effects += 1;
     const machine = this.world.machines.find(each => each.name === name && each.agent);
-    if (this.#effects >= this.#crashAtEffect && this.#crashAtEffect > 0 && machine) {
-      this.#crashAtEffect = 0;
-      this.#crash(machine);
-    }
+    const isDue = this.#crashAtEffect > 0 && this.#effects >= this.#crashAtEffect && !this.#hasCrashed;
+    if (isDue && machine) this.#crash(machine);
   }
 
   #host(name: string, ip: string): MemoryHost {
