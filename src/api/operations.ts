@@ -57,6 +57,14 @@ const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => sta
 /** Failure reasons that need no attention: for example, the role moved to another member, or the recovery was superseded. */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 
+/** A leave or a recovery of Kubernetes can be cancelled only before it has changed anything. A recovery also checks its source before. */
+const endedBeforeChange: ReadonlySet<string> = new Set([
+  'cancelled',
+  'no-datastore',
+  'no-snapshot',
+  'snapshot-of-other-cluster',
+]);
+
 /** These operations are part of a healthy cluster's day, and users can start one. */
 const routine: readonly string[] = ['backup', 'check-backup', 'restore-files'];
 
@@ -90,8 +98,7 @@ export function standingFailures<
   }
   const failed = [...latest.values()].filter(({ outcome }) => outcome === 'failed');
   return failed.filter(({ service, role, reason }) => {
-    // A leave or a recovery can be cancelled only before it has changed anything.
-    const wasWithdrawn = service === 'k3s' && reason === 'cancelled';
-    return !wasWithdrawn && !leaveNoFault.has(role) && !noProblem.has(reason);
+    const hasChangedNothing = service === 'k3s' && endedBeforeChange.has(reason);
+    return !hasChangedNothing && !leaveNoFault.has(role) && !noProblem.has(reason);
   });
 }
