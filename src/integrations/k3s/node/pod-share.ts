@@ -10,6 +10,7 @@ import { newProblem } from '../../../model/problems/catalogue.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import { withConditions, withProblems } from '../../../model/report.ts';
 import { messageOf } from '../../../model/service-error.ts';
+import { longWaitMs } from '../../../model/time-scale.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { Ledger } from '../../../reconcile/ledger.ts';
@@ -74,7 +75,7 @@ export class PodShare {
     const line = shareLineOf(await textOrEmpty(host, files.config));
     if (!installation || !line || shareLineOf(installation.startedWith) !== line) return;
     if (this.#excess?.line !== line) this.#excess = { line, sinceMs: nowMs, isRestarted: false };
-    if (this.#excess.isRestarted || nowMs - this.#excess.sinceMs < settleMs) return;
+    if (this.#excess.isRestarted || nowMs - this.#excess.sinceMs < longWaitMs(settleMs)) return;
     const startedWith = installation.startedWith.replace(line, '');
     await writeInstallation(host, this.#installationFile, { ...installation, startedWith });
     this.#excess.isRestarted = true;
