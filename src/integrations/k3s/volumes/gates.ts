@@ -66,6 +66,7 @@ function claimingPod({ metadata, spec, status }: Pod, clocks: Clocks): ClaimingP
     claims: spec.volumes.flatMap(each => each.persistentVolumeClaim?.claimName ?? []),
     node: spec.nodeName,
     isGated: spec.schedulingGates.some(({ name }) => name === gate),
+    hasOtherGate: spec.schedulingGates.some(({ name }) => name !== gate),
     isLeaving: metadata.deletionTimestamp !== undefined,
     wantedNode: spec.nodeSelector[hostLabel] ?? '',
     isPinned: pinAnnotation in metadata.annotations,

@@ -7,6 +7,8 @@ export interface ClaimingPod {
   /** Empty until the pod is scheduled. */
   readonly node: string;
   readonly isGated: boolean;
+  /** Whether somebody else, such as a queue, also holds it back. If it were released, it would hold its volumes without ever starting. */
+  readonly hasOtherGate: boolean;
   readonly isLeaving: boolean;
   /** The only node that its nodeSelector admits; empty if there is none. */
   readonly wantedNode: string;
@@ -60,7 +62,7 @@ export function planMoves({ pods, isExclusive, nodes }: Claiming): readonly Move
 
   const moves: Move[] = [];
   const waiting: ClaimingPod[] = [];
-  for (const pod of pods.filter(({ isGated, isLeaving }) => isGated && !isLeaving)) {
+  for (const pod of pods.filter(each => each.isGated && !each.isLeaving && !each.hasOtherGate)) {
     const node = placeOf(pod);
     if (node === undefined) waiting.push(pod);
     else {

@@ -8,6 +8,7 @@ const pod = (name: string, fields: Partial<ClaimingPod> = {}): ClaimingPod => ({
   claims: ['data'],
   node: '',
   isGated: false,
+  hasOtherGate: false,
   isLeaving: false,
   wantedNode: '',
   isPinned: false,
@@ -51,6 +52,10 @@ test('a pod joins the machine that uses its ReadWriteOnce volume', () => {
 test('of two new pods, the second waits until the first has a machine', () => {
   assert.equal(plan(gated('one'), gated('two')), 'release one');
   assert.equal(plan(pod('one'), gated('two')), '');
+});
+
+test('a pod that somebody else holds back does not keep its volume from the next one', () => {
+  assert.equal(plan(gated('queued', { hasOtherGate: true }), gated('next')), 'release next');
 });
 
 test('a pod waits if it cannot join that machine, or if its claim is not known yet', () => {
