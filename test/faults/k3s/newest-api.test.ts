@@ -1,4 +1,4 @@
-// Runs the cases of people.test.ts against the API server of the newest Kubernetes that a release ships.
+// Runs the cases of policies.rows.ts against the API server of the newest Kubernetes that a release ships.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { objectClient } from '../../../src/integrations/k3s/api/objects.ts';
@@ -6,8 +6,7 @@ import { userNamespacesLabel } from '../../../src/integrations/k3s/names.ts';
 import { apiServerFlags } from '../../../src/integrations/k3s/node/config-file.ts';
 import { defaultClassAnnotation } from '../../../src/integrations/k3s/tenants/names.ts';
 import { Namespaces } from '../../../src/integrations/k3s/tenants/namespaces.ts';
-import { missingForBuild } from '../../harness/k3s/build.ts';
-import { ControlPlane, kubernetesVersion } from '../../harness/k3s/control-plane.ts';
+import { ControlPlane, isControlPlaneBuilt, kubernetesVersion } from '../../harness/k3s/control-plane.ts';
 import { claim, creating, object, pod } from '../../harness/k3s/people.ts';
 import { assertOrdinaryPods, assertOwnIds, assertRefusals } from '../../harness/k3s/policy-cases.ts';
 import { missingFor } from '../../harness/lab/requirements.ts';
@@ -15,7 +14,10 @@ import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 import { viewWith } from '../../unit/integrations/k3s/samples.ts';
 
-const test = testUnless(missingForBuild() || missingFor({ openssl: 'openssl' }), 1_800_000);
+const missing = isControlPlaneBuilt()
+  ? missingFor({ openssl: 'openssl' })
+  : `Kubernetes ${kubernetesVersion} is not compiled yet: run "make caches"`;
+const test = testUnless(missing, 600_000);
 const kubernetes = new ControlPlane();
 after(() => kubernetes.stop());
 

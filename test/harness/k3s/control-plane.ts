@@ -25,11 +25,14 @@ import { type Outcome, Session } from './people.ts';
 
 export const kubernetesVersion = `v${shipped.k3s[0].version.replace(/\+.*/, '')}`;
 
+const home = join(cacheFolder, `kubernetes-${kubernetesVersion}`);
+const bin = join(home, 'bin');
+
+export const isControlPlaneBuilt = () => existsSync(bin);
+
 /** Compiles the programs once, which takes about ten minutes on two cores. Resolves with their folder. */
 export async function buildControlPlane(report: (line: string) => void): Promise<string> {
-  const home = join(cacheFolder, `kubernetes-${kubernetesVersion}`);
-  const bin = join(home, 'bin');
-  if (existsSync(bin)) return bin;
+  if (isControlPlaneBuilt()) return bin;
   mkdirSync(home, { recursive: true });
   const module = `k8s.io/kubernetes@${kubernetesVersion}`;
   const { GoMod } = JSON.parse(await go(cacheFolder, ['mod', 'download', '-json', module], report));

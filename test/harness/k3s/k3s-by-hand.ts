@@ -1,15 +1,20 @@
 // Starts the real k3s on a lab host without a ClusterOS agent.
 import { stringify } from 'yaml';
 import { files } from '../../../src/integrations/k3s/names.ts';
+import { exec } from '../exec.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
 import { waitFor } from '../wait-for.ts';
-import { k3sPath } from './k3s-cluster.ts';
+import { isReady, nodesOn } from './inspect.ts';
+import { recorded } from './recorded.ts';
 
 const log = '/var/log/k3s.log';
 const tokenFile = '/etc/rancher/k3s/token';
 const startTimeoutMs = 300_000;
-const envOf = ({ hasSystemd }: Host) => (hasSystemd ? {} : { PATH: k3sPath });
+const started = new WeakMap<Host, Child>();
+
+/** The token of a first server. */
+export const secret = 'secret-of-the-lab';
 
 export interface ByHand {
   readonly token: string;
@@ -37,20 +42,22 @@ export async function startByHand(
   };
   host.writeFile(tokenFile, token, { mode: 0o600 });
   host.writeFile(files.config, stringify(values), { mode: 0o600 });
-  return host.spawn(['bash', '-c', `exec k3s ${kind} > ${log} 2>&1`], { env: envOf(host) });
+  // Otherwise, a test could still read the lines of the last start.
+  host.writeFile(log, '');
+  const child = await host.spawn(['bash', '-c', `exec k3s ${kind} > ${log} 2>&1`]);
+  started.set(host, child);
+  return child;
 }
 
+/** The k3s that was last started on the host. */
+export const k3sOn = (host: Host) => started.get(host);
+
 /** Waits until `server` reports exactly `count` ready nodes. */
-export function untilNodes(server: Host, count: number): Promise<true> {
-  return waitFor(
-    async () => {
-      const argv = ['k3s', 'kubectl', 'get', 'nodes', '--no-headers'];
-      const { stdout } = await server.run(argv, { env: envOf(server), timeoutMs: 60_000 });
-      return (stdout.match(/ Ready /g)?.length ?? 0) === count || undefined;
-    },
-    { what: `${count} machines to be ready`, timeoutMs: startTimeoutMs },
-  );
-}
+export const untilNodes = (server: Host, count: number) =>
+  waitFor(async () => (await nodesOn(server)).filter(isReady).length === count, {
+    what: `${count} machines to be ready`,
+    timeoutMs: startTimeoutMs,
+  });
 
 /** Returns the token that other nodes need to join. It contains a hash of the CA certificate that the first server created. */
 export const joinToken = (server: Host) => server.readFile('/var/lib/rancher/k3s/server/token').trim();
@@ -58,16 +65,37 @@ export const joinToken = (server: Host) => server.readFile('/var/lib/rancher/k3s
 /** Returns the log of k3s since its last start. */
 export const logOf = (host: Host) => host.readFile(log);
 
-/** Kills k3s and waits until its processes have ended. On a busy machine, they keep using the ports and the datastore for a while. */
-export async function killK3s(host: Host): Promise<void> {
-  await host.run(['pkill', '-KILL', '^k3s-']);
-  await waitFor(async () => (await host.run(['pgrep', '^k3s-'])).exitCode !== 0 || undefined, {
-    what: `k3s to exit on ${host.name}`,
+/** Replaces the parts of a log line that are different in every run. */
+const withoutValues = (line: string) =>
+  line
+    .replace(/^time="[^"]*"|^E\d{4} \S+ +\d+/, '')
+    .replace(/[0-9a-f]{64}/g, 'HASH')
+    .replace(/\d+\.\d+\.\d+\.\d+(:\d+)?/g, 'ADDRESS')
+    .replace(/ContentLength=\d+/, 'ContentLength=N')
+    .replace(/node-[a-z]/g, 'NODE');
+
+/** Waits until k3s has logged one of these recorded lines. */
+export async function untilSaid(host: Host, ...names: (keyof typeof recorded)[]): Promise<void> {
+  const wanted = names.map(name => withoutValues(recorded[name]));
+  const lines = () =>
+    logOf(host)
+      .split('\n')
+      .filter(line => !line.startsWith('{'));
+  await waitFor(() => lines().some(line => wanted.includes(withoutValues(line))), {
+    what: `the real k3s to log ${wanted.join(' or ')}`,
+    timeoutMs: 90_000,
+    explain: () => lines().slice(-8).join('\n'),
   });
+}
+
+/** Kills k3s and waits until it has ended. On a busy machine, it keeps using the ports and the datastore for a while. */
+export async function killK3s(host: Host): Promise<void> {
+  const child = started.get(host);
+  child?.kill('SIGKILL');
+  await child?.exited;
 }
 
 export async function removeK3s(host: Host): Promise<void> {
   await killK3s(host);
-  const { exitCode, stderr } = await host.run(['bash', '-c', 'rm -rf /var/lib/rancher/k3s /etc/rancher/*']);
-  if (exitCode !== 0) throw new Error(`could not delete the k3s data on ${host.name}: ${stderr}`);
+  await exec(host, 'rm -rf /var/lib/rancher/k3s /etc/rancher/*');
 }

@@ -58,6 +58,9 @@ export class Login extends Session {
   }
 }
 
+/** What kubectl prints for a token that has been revoked. */
+export const unauthorized = /Unauthorized|must be logged in/;
+
 /** The command that creates an object. */
 export const creating = (object: object, options = '') =>
   `kubectl create ${options} -f - <<'END'\n${JSON.stringify(object)}\nEND\n`;

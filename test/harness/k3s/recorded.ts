@@ -1,4 +1,4 @@
-// The exact log lines that k3s v1.35.1 writes for each failure, for the unit tests and the in-memory fake. test/faults/k3s/log-lines.test.ts
+// The exact log lines that k3s v1.35.1 writes for each failure, for the unit tests and the in-memory fake. test/faults/k3s/log-lines.rows.ts
 // triggers each failure in the real k3s, and compares its log lines with these.
 
 const line = (level: string, text: string) =>
@@ -50,8 +50,8 @@ export const recorded = {
     `${waiting}: /var/lib/rancher/k3s/agent/serving-kubelet.crt: Node password rejected, duplicate hostname or contents of '/etc/rancher/node/password' may not match server node-passwd entry, try enabling a unique node name with the --with-node-id flag`,
   ),
   /**
-   * Logged by an agent that still has the certificate of a deleted node. k3s.test.ts checks that a server can become an agent without this
-   * failure.
+   * Logged by an agent that still has the certificate of a deleted node. servers.rows.ts checks that a server can become an agent
+   * without this failure.
    */
   agentForgotten: line(
     'info',

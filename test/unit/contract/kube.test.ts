@@ -1,4 +1,4 @@
-// Runs the Kubernetes suite on the in-memory fake that simulations use. test/faults/k3s/kube.test.ts runs it on a real k3s cluster.
+// Runs the Kubernetes suite on the in-memory fake that simulations use. test/faults/k3s/contracts.rows.ts runs it on a real k3s cluster.
 import { stringify } from 'yaml';
 import { files } from '../../../src/integrations/k3s/names.ts';
 import { MemoryK3s } from '../integrations/k3s/memory-k3s.ts';

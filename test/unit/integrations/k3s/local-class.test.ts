@@ -1,4 +1,4 @@
-// Interrupts the replacement of the StorageClass local-path at each request. faults/k3s/people tries the result on the real k3s.
+// Interrupts the replacement of the StorageClass local-path at each request. faults/k3s/policies.rows.ts tries the result on the real k3s.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { z } from 'zod';

@@ -130,7 +130,7 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
     return { pressures: [], ...node, ready, why: ready ? '' : why, leaseAgeMs: nowMs - node.leaseAtMs };
   };
   return {
-    // The fake has no scheduler. faults/k3s/shares.test.ts uses the real one.
+    // The fake has no scheduler. faults/k3s/limits.rows.ts uses the real one.
     bookingOn: async () => ({ cores: 0, memoryMib: kube.bookedMib, gpus: false }),
     async readyz() {
       api();
@@ -158,7 +158,7 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
       kube.changes.push(`delete pod ${name}`);
       api().endPod(uid, world.nowMs());
     },
-    // The fake's pods end at once, and it has no other objects. faults/k3s/people.test.ts uses the real API.
+    // The fake's pods end at once, and it has no other objects. faults/k3s/access.rows.ts uses the real API.
     forgetPod: async () => {},
     objects: objectClient('/nonexistent'),
     async changeNode(name, change) {

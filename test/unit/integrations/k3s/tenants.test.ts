@@ -1,4 +1,4 @@
-// Tests who gets which namespace, what goes into the backup, and what "top" says about a pod. faults/k3s/people.test.ts tries the policies.
+// Tests who gets which namespace, what goes into the backup, and what "top" says about a pod. faults/k3s tries the policies.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { objectClient, objectShape } from '../../../../src/integrations/k3s/api/objects.ts';

@@ -1,4 +1,4 @@
-// Tests how fast and how much people may write to Kubernetes. faults/k3s/people.test.ts tries it with the real API server.
+// Tests how fast and how much people may write to Kubernetes. faults/k3s/limits.rows.ts tries it with the real API server.
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
