@@ -16,16 +16,11 @@ export interface GoOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Called with a progress line every ten seconds. */
   readonly report: (line: string) => void;
-  /** Interrupts Go, which keeps the packages that it has compiled. */
-  readonly signal?: AbortSignal | undefined;
 }
 
 /** Runs Go. Resolves with the output. @throws Error with the tail of stderr on failure */
-export async function runGo(
-  args: readonly string[],
-  { what, cwd, env, report, signal }: GoOptions,
-): Promise<string> {
-  const options = { cwd, signal, env: { ...process.env, ...env } };
+export async function runGo(args: readonly string[], { what, cwd, env, report }: GoOptions): Promise<string> {
+  const options = { cwd, env: { ...process.env, ...env } };
   const child = spawn(goProgram() ?? 'go', args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   let [output, log] = ['', ''];
   child.stdout.on('data', piece => {

@@ -13,7 +13,7 @@ assert.match(mode, /^(all|one|quick)$/, 'invalid value for SEEDS');
 
 /** One seed of these takes more than a second and a half, so `quick` leaves them to CI. */
 const slow = new Set(
-  `S13 S17 S21 S34 S47 S54a S54b S54c S58 S60b S60c S60d S61 S62 S65 S67 S68 S68b S70d S72 S73 S90 S91 S91b S96 S100 S102 S110 S111 S130
+  `S13 S17 S21 S34 S47 S54a S54b S54c S58 S60b S60c S60d S62 S65 S66 S67 S68 S68b S70d S72 S73 S90 S91 S91b S96 S100 S102 S110 S111 S130
 S131 S133 S134 S135 S137 S138 S141 I10`.split(/\s/),
 );
 /** Their traces are compared in every mode. */

@@ -1,4 +1,4 @@
-// Three machines with the real k3s. The containers are simulated; pods.test.ts has real ones.
+// Three machines with the real k3s. The containers are simulated; ../pods has real ones.
 import { missingForBrowser } from '../../harness/cluster/browser.ts';
 import { missingK3sPackage } from '../../harness/k3s/package.ts';
 import { missingForFleet } from '../../harness/release/site.ts';

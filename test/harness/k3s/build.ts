@@ -72,14 +72,9 @@ export function missingForBuild(): string {
 /**
  * Compiles k3s if necessary. Resolves with the folder that contains `k3s` and the programs that it starts.
  * @param report called with a line of progress every few seconds during the compilation
- * @param signal interrupts the compilation. The next call continues it from Go's cache
  * @throws Error that lists the missing requirements, or contains the last lines from the compiler
  */
-export async function buildK3s(
-  report: (line: string) => void,
-  version = k3sVersion,
-  signal?: AbortSignal,
-): Promise<string> {
+export async function buildK3s(report: (line: string) => void, version = k3sVersion): Promise<string> {
   const folder = buildFolder(version);
   const bin = join(folder, 'bin');
   if (isBuilt(version)) return bin;
@@ -95,13 +90,7 @@ export async function buildK3s(
   rmSync(fresh, { recursive: true, force: true });
   mkdirSync(fresh, { recursive: true });
   const own = 'github.com/k3s-io/k3s';
-  await go(
-    work,
-    ['build', ...buildFlags(version), '-v', '-o', `${fresh}/k3s`, `${own}/cmd/server`],
-    report,
-    {},
-    signal,
-  );
+  await go(work, ['build', ...buildFlags(version), '-v', '-o', `${fresh}/k3s`, `${own}/cmd/server`], report);
   for (const name of [...commands.map(each => `k3s-${each}`), 'kubectl', 'crictl', 'ctr', 'containerd'])
     symlinkSync('k3s', join(fresh, name));
   renameSync(fresh, bin);
@@ -165,11 +154,10 @@ export function go(
   args: readonly string[],
   report: (line: string) => void,
   environment: Readonly<Record<string, string>> = {},
-  signal?: AbortSignal,
 ): Promise<string> {
   // The linker removes the debugging information, so the compiler need not create it.
   const env = { GOFLAGS: '-buildvcs=false -gcflags=all=-dwarf=false', ...environment };
-  return runGo(args, { what: 'k3s', cwd, report, env, signal });
+  return runGo(args, { what: 'k3s', cwd, report, env });
 }
 
 if (import.meta.main) {
