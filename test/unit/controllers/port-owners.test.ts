@@ -1,4 +1,4 @@
-// Whose ports are private, and which computers are hers. faults/security/private-ports.test.ts tries the rules.
+// Whose ports are private, and which computers are hers. faults/people/private-ports.test.ts tries the rules.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { linkedDevices, portOwners, sendsNoNumbers } from '../../../src/controllers/firewall/owners.ts';
