@@ -73,6 +73,8 @@ function defaultsOf(conf: SlurmConf): Readonly<Record<string, string | number>> 
     // Without the first, a job would get the groups that its user has on the controller, whose numbers can mean docker or sudo here. With
     // the second, the shell of salloc runs on the node.
     LaunchParameters: 'disable_send_gids,use_interactive_step',
+    // Otherwise, slurmd would give jobs the groups that their user had ten minutes ago. slurmctld needs the setting for AllowGroups.
+    ...(conf.local === undefined && { GroupUpdateTime: 0 }),
     MaxArraySize: arraySizeMax,
     MaxJobCount: queueJobsMax,
     ScronParameters: 'enable',
@@ -187,7 +189,7 @@ const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4'
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit|PropagateResourceLimitsExcept|EnforcePartLimits|PreemptType|PreemptMode|X11Parameters|PriorityType|Licenses)$/i;
+  /^(MpiDefault|LaunchParameters|GroupUpdateTime|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|ScronParameters|SlurmdParameters|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit|PropagateResourceLimitsExcept|EnforcePartLimits|PreemptType|PreemptMode|X11Parameters|PriorityType|Licenses)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
