@@ -1,5 +1,5 @@
-// The examples of docs/first-jobs.md. faults/fleet/containers.test.ts runs those about containers, faults/people/notebooks.test.ts those about
-// servers, and faults/people/first-jobs.test.ts the rest.
+// The examples of docs/first-jobs.md. faults/fleet/containers.test.ts runs those about containers, faults/people/job-ports.rows.ts those about
+// servers, and faults/people/first-jobs.rows.ts the rest.
 import { readFileSync } from 'node:fs';
 
 export const containerHeading = 'Run a container';

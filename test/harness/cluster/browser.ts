@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import type { Overview } from '../../../src/api/overview.ts';
+import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { isInstalled } from '../lab/requirements.ts';
 
@@ -23,6 +25,24 @@ export function openBrowser(host: Host): Promise<Browser> {
     executablePath: host.outside(launcher),
     args: ['--disable-quic', '--disable-gpu'],
   });
+}
+
+/** The command that asks the page of a member without signing in. */
+export const askPage = (name: string, body = {}) =>
+  `curl -sS -H 'Content-Type: application/json' -d '${JSON.stringify(body)}' 127.0.0.1:7480/api/${name}`;
+
+/** Makes the page show what a lab cannot have: the overview of `member`, with these changes. */
+export async function replaceOverview(
+  page: Page,
+  member: Host,
+  change: (real: Overview) => Partial<Overview>,
+): Promise<void> {
+  const real = JSON.parse(
+    await exec(member, "sed -n 's/^data: //p;T;q' <(curl -sN -m 30 127.0.0.1:7480/api/overview)"),
+  );
+  const body = `data: ${JSON.stringify({ ...real, ...change(real) })}\n\n`;
+  await page.route('**/api/overview', route => route.fulfill({ contentType: 'text/event-stream', body }));
+  await page.reload();
 }
 
 /** Checks that the page fits a phone and a desk, in light and dark, and has no accessibility faults. Calls `each` for each of these. */

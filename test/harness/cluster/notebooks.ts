@@ -5,7 +5,9 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { asRoot } from '../journey.ts';
 import type { Host } from '../lab/host.ts';
+import { openBrowser } from './browser.ts';
 import { untilOutput } from './observe.ts';
+import type { People } from './people.ts';
 
 /** uv unpacks JupyterLab on a busy computer. */
 const notebookMs = 300_000;
@@ -21,6 +23,30 @@ export const asPerson = (host: Host, name: string, script: string) =>
 
 export const until = (page: Page, selector: string, hasText: string | RegExp, timeout = 90_000) =>
   page.locator(selector).filter({ hasText }).first().waitFor({ timeout });
+
+export const linkIn = (text: string) => /^http:\S+$/m.exec(text)?.[0] ?? assert.fail(text);
+
+/** Starts a browser on the users' laptop. */
+export async function openLaptop({ a, outside, ssh }: People) {
+  const browser = await openBrowser(outside);
+  const signInLink = async (name: string) => linkIn(await ssh(name, a, 'clusterctl user sign-in'));
+  /** Opens a link in a browser profile of its own. */
+  async function visit(name: string, link: string): Promise<Person> {
+    const page = await (await browser.newContext()).newPage();
+    // The script of TensorBoard has megabytes, which a busy computer takes long to load.
+    await page.goto(link, { timeout: 180_000 });
+    if (link.includes('#/sign-in')) await page.getByRole('button', { name: `Sign in as ${name}` }).click();
+    return { name, page };
+  }
+  async function signIn(name: string): Promise<Person> {
+    const person = await visit(name, await signInLink(name));
+    await until(person.page, '#me', name);
+    return person;
+  }
+  return { signInLink, visit, signIn, [Symbol.asyncDispose]: () => browser.close() };
+}
+
+export type Laptop = Awaited<ReturnType<typeof openLaptop>>;
 
 /** Fills in the dialog, and presses Start. */
 export async function requestNotebook({ page }: Person, gpus: string | RegExp, folder = ''): Promise<void> {
@@ -79,7 +105,7 @@ export interface Scene {
 export async function startBoth(member: Host, ada: Person, bob: Person): Promise<Scene> {
   const code =
     "import os, getpass; print(getpass.getuser(), os.environ['CUDA_VISIBLE_DEVICES'], os.getcwd())";
-  await asPerson(member, 'bob', "mkdir 'my work'");
+  await asPerson(member, 'bob', "mkdir -p 'my work'");
   await requestNotebook(ada, /^1 × T4 \(free now\)/);
   const { lab, link } = await openNotebook(ada);
   await requestNotebook(bob, /^1 × T4/, '~/my work');
@@ -208,7 +234,13 @@ export async function misuseThePage(scene: Scene): Promise<void> {
   ).trim();
   await ada.page.goto(`${new URL(ada.page.url()).origin}/#/jobs/${id}`);
   await until(ada.page, '.output', 'result-1');
-  await until(ada.page, 'figure:has(canvas)', /Cores (0\.[1-9]|1) on average/);
+  await until(ada.page, 'figure:has(canvas)', /Cores [\d.]+ on average/);
+  // On a busy computer, the job gets too little of a core for the caption's one decimal.
+  const { samples } = JSON.parse((await askAs(ada, 'job-progress', { id })).slice(4));
+  assert.ok(
+    samples.some(({ cores }: { cores: number }) => cores > 0 && cores < 1.5),
+    JSON.stringify(samples),
+  );
   const next = Number(/(\d+)$/.exec(String(await ada.page.locator('.output').textContent()))?.[1]) + 2;
   await until(ada.page, '.output', `result-${next}`);
   // A name can imitate a line of squeue, with her job's ID in it.

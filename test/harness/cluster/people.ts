@@ -9,6 +9,7 @@ import { exec } from '../exec.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { atHome, loginPackages, withoutTimeNote } from './cluster.ts';
+import { untilOutput } from './observe.ts';
 import { type ClusterOptions, startCluster, usualLab } from './start.ts';
 import { wheelsOf } from './wheels.ts';
 
@@ -36,26 +37,25 @@ export async function startLab(options: ClusterOptions = {}) {
 
 export type People = Awaited<ReturnType<typeof startLab>>;
 
-export const sciencePackages = ['numpy', 'scipy', 'pandas'];
+const sciencePackages = ['numpy', 'scipy', 'pandas'];
 
 /** Installs uv on the members. The outside machine stands in for PyPI. */
 export const giveUv = ({ a, b, c, outside }: People) => installUv([a, b, c], outside);
 
+/** Adds packages to the stand-in for PyPI. */
+export const giveWheels = (outside: Host, names: readonly string[]) =>
+  must('cp', ['-aT', wheelsOf(debianTree('trixie', loginPackages), names), outside.outside('/opt/wheels')]);
+
 /** @param outside stands in for PyPI, at the address `ip` */
 export async function installUv(members: readonly Host[], outside: Host, ip = outside.ip): Promise<void> {
   for (const names of [[...sciencePackages, 'jupyter', 'tzdata', 'six==1.17.0'], ['six==1.16.0']])
-    must('cp', ['-aT', wheelsOf(debianTree('trixie', loginPackages), names), outside.outside('/opt/wheels')]);
+    giveWheels(outside, names);
   await exec(outside, 'systemd-run python3 -m http.server -d /opt/wheels 8000');
   for (const host of members) {
     copyFileSync(join(await downloadUv(ownArchitecture, cacheFolder), 'uv'), host.outside('/usr/bin/uv'));
     host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${ip}:8000/"]\n`);
   }
 }
-
-/** Creates a project. The stand-in for PyPI has only the packages for this platform. */
-export const newProject = `uv init -q project; cd project
-printf '[tool.uv]\\nenvironments = ["sys_platform == %s and os_name == %s and implementation_name == %s and python_version == %s"]\\n' "'linux'" "'posix'" "'cpython'" "'3.13'" >>pyproject.toml
-echo 'import os, sys, ${sciencePackages.join()}; print(os.path.realpath(sys.prefix))' >train.py`;
 
 /** Creates files that are hard to back up. The user must be in the group `vision`. */
 export const fillHome = `echo thesis >thesis.tex; echo old >notes; echo '# mine' >>.bashrc; mkdir -m 2750 data; chgrp vision data
@@ -77,3 +77,26 @@ ${path} fd=3,rootmode=40000,user_id=$(id -u ${name}),group_id=$(id -g ${name}) 3
 /** Creates a file whose path has 5,000 bytes, which is more than PATH_MAX. */
 export const makeLongPath =
   '(n=$(printf %0199d 0); for _ in {1..25}; do mkdir $n; cd $n; done; echo deep >file)';
+
+/** Prints the arguments of the `sleep` commands of {@link leaveProgramsRunning}. */
+export const sleepers = `ps -C sleep -o args= | awk '$2 ~ /^900./ { print $2 }' | sort | xargs`;
+
+/**
+ * Leaves behind an open login, a detached program, a root shell, a user service, and what cron would have started.
+ * @param user has sudo, and the key /root/key of `from`
+ */
+export async function leaveProgramsRunning(user: string, from: Host, host: Host): Promise<void> {
+  const ssh = `ssh -q -i /root/key -o StrictHostKeyChecking=no -o BatchMode=yes ${user}@${host.ip}`;
+  await exec(host, `loginctl enable-linger ${user}; systemd-run --uid=${user} sleep 9005`);
+  await exec(
+    from,
+    `systemd-run ${ssh} sleep 9001; ${ssh} bash -el <<'LOGIN'
+setsid sh -c 'trap "" TERM HUP; exec sleep 9002' </dev/null &>/dev/null &
+sudo setsid sleep 9003 </dev/null &>/dev/null &
+mkdir -p .config/systemd/user
+printf '[Service]\nExecStart=sleep 9004\n[Install]\nWantedBy=default.target\n' >.config/systemd/user/mine.service
+systemctl --user enable --now mine
+LOGIN`,
+  );
+  await untilOutput(host, sleepers, /9001 9002 9003 9004 9005/);
+}

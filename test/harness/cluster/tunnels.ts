@@ -15,10 +15,12 @@ export async function startTunnel(laptop: Host, text: string): Promise<string> {
   const line = sshLineIn(text);
   const [, port = ''] = /127\.0\.0\.1:(\d+):/.exec(line) ?? assert.fail(line);
   // The pipe stands for a terminal in which she types nothing.
-  await exec(laptop, ['systemd-run', 'bash', '-c', `sleep 1h | ${line}`]);
+  await exec(laptop, ['systemd-run', '--slice=tunnels', 'bash', '-c', `sleep 1h | ${line}`]);
   await untilOutput(laptop, `ss -Hltn sport = :${port}`, /LISTEN/);
   return port;
 }
+
+export const stopTunnels = (laptop: Host) => exec(laptop, 'systemctl stop tunnels.slice');
 
 /** Starts a workspace for an editor, enters it from the laptop, and stops it. */
 export async function useEditor(

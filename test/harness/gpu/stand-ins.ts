@@ -1,7 +1,8 @@
 // Gives a lab host or a virtual machine stand-ins for GPUs.
-
-import { exec } from '../exec.ts';
 import type { Machine } from '../lab/machine.ts';
+import { untilOutput } from '../cluster/observe.ts';
+import { exec } from '../exec.ts';
+import type { Host } from '../lab/host.ts';
 import { failures, machineWith, type RecordedCard } from './recorded.ts';
 
 /** Like the real program, it creates the device files if it may. /run/gpu-fault makes it fail, and /run/gpu-clients has its processes. */
@@ -41,6 +42,14 @@ export async function giveCards(
   if (hasDriver && rows.length > 0)
     await host.writeFile('/usr/bin/nvidia-smi', nvidiaSmi(rows), { mode: 0o755 });
 }
+
+/** Waits until SLURM offers these resources of a host. @param gres a pattern */
+export const untilGres = (host: Host, gres: string, state = 'idle') =>
+  untilOutput(
+    host,
+    `sinfo -h -n ${host.name} -o '%G %T' | sed 's/(S:[0-9-]*)//g'`,
+    new RegExp(`^${gres} ${state}`),
+  );
 
 /** The functions of libcuda that `clusterctl doctor test` calls, on ordinary memory. */
 export const libcuda = `#include <stdlib.h>

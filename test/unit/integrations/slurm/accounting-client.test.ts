@@ -1,4 +1,4 @@
-// Runs the script before sacct in a real shell, with a stand-in whose first call fails. faults/people/workflows.test.ts uses the real one.
+// Runs the script before sacct in a real shell, with a stand-in whose first call fails. faults/people/workflows.rows.ts uses the real one.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// test/faults/people/workflows.test.ts runs this against the real database.
+// test/faults/people/workflows.rows.ts runs this against the real database.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { catchUpPlan, type Job, type Row } from '../../../../src/integrations/slurm/accounting/catch-up.ts';

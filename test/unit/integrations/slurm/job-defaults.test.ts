@@ -1,4 +1,4 @@
-// Tests what a job gets by default, and the limits of its owner. test/faults/gpu/fair-part.test.ts tries them in the real SLURM.
+// Tests what a job gets by default, and the limits of its owner. test/faults/people/job-defaults.rows.ts tries them in the real SLURM.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

@@ -1,4 +1,4 @@
-// Tests how jobs are listed and explained. The fields are as SLURM 24.11 prints them. test/faults/people/endings.test.ts has real jobs.
+// Tests how jobs are listed and explained. The fields are as SLURM 24.11 prints them. test/faults/people/endings.rows.ts has real jobs.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';

@@ -1,4 +1,4 @@
-// Which folders and outputs job_submit.lua accepts, in the real Lua. test/faults/people/job-files.test.ts has the real slurmctld.
+// Which folders and outputs job_submit.lua accepts, in the real Lua. test/faults/people/job-files.rows.ts has the real slurmctld.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { files } from '../../../../src/integrations/slurm/names.ts';

@@ -1,4 +1,4 @@
-// Tests how the output of squeue and scontrol is parsed. The lines come from SLURM 22.05. test/faults/operations/web-page.test.ts runs the real programs.
+// Tests how the output of squeue and scontrol is parsed. The lines come from SLURM 22.05. test/faults/people/privacy.rows.ts runs the real programs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordsEndingIn } from '../../../../src/integrations/slurm/commands.ts';
