@@ -61,7 +61,8 @@ const giveAccess: Run<object> = async ({ a, undo }) => {
 
 const editSettings: Run<object> = async ({ a, b, undo }) => {
   const editor = "sed -i 's/^users:$/&\\n  - name: gil/'";
-  await followDocsOn('Keep the configuration in git', a, { values: { editor } });
+  // `config diff` exits with 6 if there is a difference.
+  await followDocsOn('Keep the configuration in git', a, { values: { editor }, mayExitWith: 6 });
   await exec(b, 'id gil');
   await asRoot(a, 'clusterctl user remove gil --yes; clusterctl config show >plain.yaml; rm -f cluster.json');
   const reset = () => asRoot(a, 'clusterctl config apply -f plain.yaml --yes');

@@ -32,7 +32,9 @@ const fillCards: Run<Researchers> = async ({ a, ada, submit, untilJob, untilRunn
     await untilJob(job, fields);
     await asRoot(a, `scancel ${job}`);
   }
-  await untilJob(`${await submit(sleeper('--hold : --mem=10'))}+1`, { state: 'PENDING' });
+  const mixed = await submit(sleeper('--hold : --mem=10'));
+  await untilJob(`${mixed}+1`, { state: 'PENDING' });
+  await ada(`scancel ${mixed}`);
   await untilJob(`${array}_1`, { fix: /TimeLimit\+=1-0.*up to 30-00:00:00/ });
   await ada('scancel -t pending -n gpu');
   const next = await submit(sleeper('-J only'), 'bob');
