@@ -2,12 +2,13 @@
 // example because the munge key was replaced while its machine was cut off. SLURM requeues such a job only if its node reports no step of
 // it (node_mgr.c), but with PrologFlags=Contain, the extern step stays for ever.
 import type { Host } from '../../../host/host.ts';
+import { longWaitMs } from '../../../model/time-scale.ts';
 import { outputOf, scontrol, squeue } from '../commands.ts';
 import { messageTimeoutS } from '../limits.ts';
 import { folders } from '../names.ts';
 
 /** As long as SLURM itself waits for a script to start: BatchStartTimeout and MessageTimeout. */
-const graceMs = 2 * messageTimeoutS * 1000;
+const graceMs = longWaitMs(2 * messageTimeoutS * 1000);
 /** The numbers of these steps in the names of slurmstepd's sockets (slurm.h). */
 const externStep = 0xfffffffc;
 const batchStep = 0xfffffffb;
