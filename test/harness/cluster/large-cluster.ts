@@ -10,6 +10,10 @@ import { startCluster } from './start.ts';
 
 const phaseTimeoutMs = 20 * 60_000;
 
+/** Each agent reserves all of its image on this computer's disk. Thirty of the usual size would take 120 GB. */
+const smallScratch =
+  'truncate --size=0 /scratch.img; truncate --size=128M /scratch.img; mkfs.btrfs --quiet --mixed /scratch.img';
+
 /** Boots hosts that have the package and the settings of one cluster without accounting. Their agents do not run yet. */
 export async function prepareMembers(count: number): Promise<Lab> {
   const lab = await startCluster({
@@ -17,7 +21,7 @@ export async function prepareMembers(count: number): Promise<Lab> {
     members: 0,
     // The image does not start Debian's own database either. It hangs if it is stopped while it starts.
     beforeInstall: hosts => onAll(hosts, 'systemctl start mariadb; systemctl disable --now mariadb'),
-    prepare: host => exec(host, 'systemctl enable node-agent'),
+    prepare: host => exec(host, `${smallScratch}; systemctl enable node-agent`),
   });
   await exec(lab.host('node-a'), "ssh-keygen -q -t ed25519 -N '' -f /root/key");
   return lab;

@@ -1,6 +1,5 @@
 // Finds the member that is the SLURM controller, as reported by the agent on one host.
 import { type MemberRow, membersOn } from '../agents/agent-host.ts';
-import { configureCommand } from '../configure.ts';
 import type { Host } from '../lab/host.ts';
 import { type WaitOptions, waitFor } from '../wait-for.ts';
 
@@ -22,18 +21,4 @@ export function controllerSeenBy(on: Host, { except, ...options }: ControllerOpt
     (await membersOn(on)).find(row => row.name !== except && serves(row, 'controller'))?.name;
   const what = except === undefined ? 'a controller' : `a controller other than ${except}`;
   return waitFor(look, { timeoutMs: except === undefined ? 20_000 : 70_000, what, ...options });
-}
-
-/** Makes the controller role move after five seconds instead of thirty, for tests with several failovers. Resets all other settings. */
-export async function shortenFailover(on: Host): Promise<void> {
-  const { exitCode, stderr } = await on.run(configureCommand('slurm', { failoverSeconds: 5 }, '--yes'), {
-    timeoutMs: 60_000,
-  });
-  if (exitCode !== 0) throw new Error(stderr);
-}
-
-/** Waits until two standbys have a current copy of the job queue. */
-export async function untilStandbys(on: Host): Promise<void> {
-  const isWhole = async () => (await membersOn(on)).filter(row => serves(row, 'standby')).length === 2;
-  await waitFor(isWhole, { timeoutMs: 60_000, what: 'two standbys to be ready' });
 }

@@ -1,6 +1,6 @@
 // Submits SLURM jobs as an ordinary user, and waits until the jobs or the copies of the queue have an expected state.
 import assert from 'node:assert/strict';
-import { clusterctl, clusterctlText } from '../agents/agent-host.ts';
+import { clusterctl } from '../agents/agent-host.ts';
 import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { waitFor } from '../wait-for.ts';
@@ -30,15 +30,6 @@ export function endJob(hosts: readonly Host[], job: string): void {
   for (const host of hosts) host.writeFile(`${endFilePrefix}${job}`, '');
 }
 
-/** Waits until the agent on `on` knows that this job keeps a member from being drained. */
-export async function untilDraining(on: Host, member: string, job: string): Promise<void> {
-  const work = () => clusterctlText(on, ['member', 'drain', member, '--dry-run']);
-  await waitFor(async () => new RegExp(`SLURM jobs? ${job} .* still running`).test(await work()), {
-    what: `${member} to report that it is draining`,
-    explain: work,
-  });
-}
-
 /** Returns SLURM's description of a job in one line; empty if SLURM does not respond. */
 export async function jobText(on: Host, job: string): Promise<string> {
   return (await on.run(['scontrol', '-o', 'show', 'job', job], { timeoutMs: 15_000 })).stdout;
@@ -60,16 +51,6 @@ export async function untilJob(
 export const untilEndedOnce = (on: Host, job: string, timeoutMs?: number, explain?: () => Promise<string>) =>
   untilJob(on, job, /JobState=COMPLETED .*Restarts=0 /, timeoutMs, explain);
 
-/** Starts munged again, with a key that no other machine has. */
-export const replaceMungeKey = (host: Host) =>
-  exec(
-    host,
-    `head -c 1024 /dev/urandom >/run/other.key && chown munge /run/other.key && chmod 400 /run/other.key
-old=$(cat /run/munge/munged.pid); kill "$old"; while kill -0 "$old" 2>/dev/null; do sleep 0.02; done
-rm -f /run/munge/munged.pid
-setpriv --reuid munge --regid munge --clear-groups munged --key-file=/run/other.key --origin 127.0.0.1`,
-  );
-
 const savedQueue = '/var/lib/slurm/slurmctld/job_state';
 
 /** Keeps slurmctld from saving its queue again: opening a pipe without a reader waits forever. @returns the path of the pipe */
@@ -85,21 +66,6 @@ export async function blockSaving(holder: Host): Promise<string> {
 async function untilSaved(holder: Host, mark: string): Promise<number> {
   const look = () => exec(holder, `grep -q ${mark} ${savedQueue} && stat -c %.Y ${savedQueue}`);
   return Number(await waitFor(look, { timeoutMs: 30_000, what: 'slurmctld to save its queue' }));
-}
-
-/** Waits until all jobs have ended, and slurmctld has saved that. */
-export async function untilJobEndsSaved(holder: Host): Promise<void> {
-  const queue = () => exec(holder, 'squeue -h');
-  await waitFor(async () => (await queue()) === '', {
-    what: 'all jobs to end',
-    timeoutMs: 60_000,
-    explain: queue,
-  });
-  // A submission forces a save. After a crash, this job may return, but it holds no resources.
-  const name = crypto.randomUUID();
-  const job = await submit(holder, 'true', '--hold', '-J', name);
-  await untilSaved(holder, name);
-  await exec(holder, `scancel ${job}`);
 }
 
 interface Part {

@@ -1,4 +1,4 @@
-// How a member turns the results of its checks into a verdict, and the checks that test/faults/health cannot cause on a real machine.
+// How a member turns the results of its checks into a verdict, and the checks that test/faults/slurm cannot cause on a real machine.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HealthCheck } from '../../../src/controllers/health/check.ts';

@@ -1,4 +1,4 @@
-// Drains and reboots, from the leader's decisions to the cluster state. test/faults/health runs them on real machines.
+// Drains and reboots, from the leader's decisions to the cluster state. test/faults/slurm/drains.rows.ts runs them on real machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rebootTimeoutMs } from '../../../src/operations/reboot/reboot.ts';

@@ -1,4 +1,4 @@
-// Fuzzes job_submit.lua in the real Lua. test/faults/health/crowding.test.ts tries its limits in the real slurmctld.
+// Fuzzes job_submit.lua in the real Lua. test/faults/slurm/crowding.rows.ts tries its limits in the real slurmctld.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { jobSubmitText, textBytesMax } from '../../../../src/integrations/slurm/submission/job-submit.ts';

@@ -1,4 +1,4 @@
-// Tests which jobs count as ended although SLURM lists them as running. test/faults/slurm/key.test.ts causes one.
+// Tests which jobs count as ended although SLURM lists them as running. test/faults/slurm/munge.rows.ts causes one.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LostEndings } from '../../../../src/integrations/slurm/worker/lost-endings.ts';

@@ -1,4 +1,4 @@
-// Tests what the controller does about jobs that had started before it failed. test/faults/slurm/power-cuts.test.ts uses the real SLURM.
+// Tests what the controller does about jobs that had started before it failed. test/faults/slurm/unsaved.rows.ts uses the real SLURM.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { files, folders, repeatMark } from '../../../../src/integrations/slurm/names.ts';
