@@ -8,7 +8,8 @@ import { mungeKey, service } from './names.ts';
 
 export const slurm: Definition = {
   name: service,
-  key: mungeKey,
+  // The accounting uses the controller's munged, and reports no key.
+  key: { ...mungeKey, roles: ['controller', 'worker'] },
   software: {
     aboutEnabled: '`auto` uses SLURM if it is installed.',
     notInstalled: newProblem('slurm-required'),

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pieceOf } from '../../../../src/host/pieces.ts';
 import { restoreAccounts } from '../../../../src/integrations/slurm/accounting/transfer.ts';
+import { slurm } from '../../../../src/integrations/slurm/definition.ts';
 import { accountsBytesMax, accountsWriteMs } from '../../../../src/integrations/slurm/limits.ts';
 import { faultOf, reportText } from '../../../../src/model/report.ts';
 import { defaultSettings } from '../../../../src/model/slurm.ts';
@@ -132,6 +133,12 @@ test("accounting runs on the controller's machine, and all nodes use it there", 
   const conf = a.host.files.get('/etc/slurm/slurmdbd.conf');
   assert.deepEqual([conf?.mode, conf?.owner], [0o600, 'slurm']);
   assert.doesNotMatch(a.host.text('/etc/slurm/slurmdbd.conf'), /Purge/, 'slurmdbd would believe any clock');
+});
+
+test('a new munge key waits only for roles that report their key', async () => {
+  const { a } = await accountingCluster();
+  for (const role of slurm.key?.roles ?? ['controller', 'worker', 'accounting'])
+    assert.notEqual(reportOf(a, role).keyId, undefined, role);
 });
 
 test('slurmctld uses accounting only if it has accounting state or slurmdbd answers, because otherwise it would not start', async () => {
