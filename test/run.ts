@@ -7,7 +7,7 @@ import { packageFile } from './harness/cluster/installed-package.ts';
 import { diskImage, makeImage } from './harness/disk/image.ts';
 import { installPackages, isRoot } from './harness/lab/requirements.ts';
 import { suitePackages } from './harness/packages.ts';
-import { killStuckFiles, prepare, results, runGroup, runGroups } from './harness/runner.ts';
+import { type Group, killStuckFiles, prepare, results, runGroup, runGroups } from './harness/runner.ts';
 import { runStaticChecks } from './harness/static-checks.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -114,8 +114,13 @@ async function runAreas(): Promise<string[]> {
   const groups = ready
     .toSorted((a, b) => isSlow(b) - isSlow(a))
     .map(name => ({ name, files: areas[name] ?? [], isRequired: true, row }));
-  // A cluster waits about half of the time. An emulated machine never does.
-  return await runGroups(groups, suite === 'vm' ? 1 : 2);
+  // A cluster waits about half of the time. An emulated machine never does, and neither do thirty members.
+  const needsAllCores = ({ name }: Group) => suite === 'vm' || name === 'thirty';
+  const lines = await runGroups(
+    groups.filter(each => !needsAllCores(each)),
+    2,
+  );
+  return [...lines, ...(await runGroups(groups.filter(needsAllCores), 1))];
 }
 
 async function runAsked(): Promise<string[]> {

@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [boot, consensus, copies, files, formats, harness, k3s, package, people, pods, setup, simulation, slurm, tailnet]
+        area: [boot, consensus, copies, files, formats, harness, k3s, package, people, pods, setup, simulation, slurm, tailnet, thirty]
     uses: ./.github/workflows/test.yml
     with:
       name: faults-${{ matrix.area }}

@@ -1,4 +1,4 @@
-// The examples of docs/first-jobs.md. faults/fleet/containers.test.ts runs those about containers, faults/people/job-ports.rows.ts those about
+// The examples of docs/first-jobs.md. faults/setup/images.rows.ts runs those about containers, faults/people/job-ports.rows.ts those about
 // servers, and faults/people/first-jobs.rows.ts the rest.
 import { readFileSync } from 'node:fs';
 

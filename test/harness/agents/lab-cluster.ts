@@ -39,15 +39,11 @@ export class LabCluster {
     prepare: (lab: Lab) => Promise<void> = async () => {},
     bystanders = 0,
   ): Promise<void> {
-    this.#lab = await this.newLab(hosts + bystanders);
+    this.#lab = await Lab.start({ hosts: hosts + bystanders });
     this.#members = hosts;
     await prepare(this.#lab);
     for (const agent of await startAgents(this.hosts, { settings: this.#settings, env: this.#env }))
       this.#agents.set(agent.machine.name, agent);
-  }
-
-  protected newLab(hosts: number): Promise<Lab> {
-    return Lab.start({ hosts });
   }
 
   async stop(): Promise<void> {

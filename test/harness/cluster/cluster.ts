@@ -75,6 +75,6 @@ export const labTree = () => debianTree('trixie', loginPackages);
 export const atHome = (host: Host, script: string) =>
   exec(host, asUser(`set -e; cd; ${script}`), { timeoutMs: 600_000 });
 
-/** sbatch prints this note to standard error for each job without --time. faults/gpu/fair-part.test.ts checks it. */
+/** sbatch prints this note to standard error for each job without --time. faults/people/job-defaults.rows.ts checks it. */
 export const withoutTimeNote = (text: string) =>
   text.replace(/^sbatch: (\d+: )?the job has the default time limit .*\n/gm, '');

@@ -1,6 +1,5 @@
 // A server that receives the cluster's notifications.
 
-import type { Message } from '../../../src/controllers/notifications/webhook.ts';
 import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
 import { untilOutput } from './observe.ts';
@@ -21,10 +20,4 @@ export async function startWebhook(host: Host): Promise<string> {
   await exec(host, 'systemd-run python3 /root/hook.py');
   await untilOutput(host, 'cat /root/messages', /^$/);
   return `http://${host.ip}:8080/hidden-path`;
-}
-
-/** Returns the messages in the JSON format that have arrived since the last call. */
-export async function takeMessages(host: Host): Promise<readonly Message[]> {
-  const lines = await exec(host, 'cd /root; touch messages; mv messages taken; cat taken');
-  return lines.split('\n').flatMap(line => (line === '' ? [] : (JSON.parse(line) as Message)));
 }

@@ -1,8 +1,9 @@
 // Gives a lab host or a virtual machine stand-ins for GPUs.
-import type { Machine } from '../lab/machine.ts';
+
 import { untilOutput } from '../cluster/observe.ts';
 import { exec } from '../exec.ts';
 import type { Host } from '../lab/host.ts';
+import type { Machine } from '../lab/machine.ts';
 import { failures, machineWith, type RecordedCard } from './recorded.ts';
 
 /** Like the real program, it creates the device files if it may. /run/gpu-fault makes it fail, and /run/gpu-clients has its processes. */

@@ -24,7 +24,6 @@ import { shipped } from '../../../src/model/shipped.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { missingForSoak } from '../cluster/cluster.ts';
 import { untilOutput } from '../cluster/observe.ts';
-import { startCluster } from '../cluster/start.ts';
 import { must } from '../command.ts';
 import { publishApptainer } from '../containers/apptainer.ts';
 import type { Host } from '../lab/host.ts';
@@ -210,25 +209,6 @@ function download(tree: string, key: readonly string[], status: string, command:
     else renameSync(work, folder);
   }
   return globSync(`${folder}/archives/*.deb`);
-}
-
-/** The address of node-a. */
-const mirrorIp = '100.64.0.1';
-
-/** Starts machines with the built package, and a cluster on the first `members`. The first machine serves their mirror. */
-export async function startFleet(hosts: number, members: number, packages: readonly string[] = []) {
-  const site = new Site(mirrorIp);
-  async function beforeInstall(all: readonly Host[]): Promise<void> {
-    for (const host of all) site.useAsMirror(host);
-    await site.serve(all[0] as Host);
-  }
-  const lab = await startCluster({ hosts, members, packages, beforeInstall });
-  await untilOutput(
-    lab.host('node-a'),
-    `clusterctl wait --for healthy --for members=${members} && echo ready`,
-    /^ready/m,
-  );
-  return { lab, site };
 }
 
 /** A package whose postinst runs `script`. */

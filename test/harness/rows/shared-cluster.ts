@@ -62,7 +62,8 @@ export async function cancelJobsAndSettle({ members }: Pick<Cluster<object>, 'me
     `${settle}
 jobs=$(squeue --all --noheader --format=%F)
 [ -n "$jobs" ] || exit 0
-scancel --quiet $jobs
+# scancel refuses the parts of a heterogeneous job, which end with its first one.
+scancel --quiet $jobs || true
 timeout 120 sh -c 'while squeue --all --noheader | grep -q .; do sleep 0.5; done'
 ${settle}`,
   );
