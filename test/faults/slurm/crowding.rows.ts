@@ -30,6 +30,8 @@ export function crowdingRows(row: SlurmRow): void {
       await addEve(worker);
       const agents = () => Promise.all(members.map(host => exec(host, `echo ${agentPid}`)));
       const before = await agents();
+      // A job of an earlier row may have lost power, and left its /tmp behind.
+      await exec(worker, 'touch /run/row-began');
       const freeScratch = await inject(
         scripted(worker, {
           cause: asEve(
@@ -60,7 +62,7 @@ export function crowdingRows(row: SlurmRow): void {
       assert.deepEqual(await agents(), before);
       await freeDisk();
       await freeScratch();
-      assert.equal(await exec(worker, 'find /scratch/*/.tmpdirs -mindepth 1'), '');
+      assert.equal(await exec(worker, 'find /scratch/*/.tmpdirs -mindepth 1 -newer /run/row-began'), '');
 
       await followDocs('Change the scratch space', shellOn(worker, '/root'), { values: { '500G': '1500M' } });
       assert.match(await exec(worker, 'df -m --output=size /scratch'), /\b1500\n/);

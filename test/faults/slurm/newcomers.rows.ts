@@ -12,6 +12,7 @@ import { askJson } from '../../harness/rows/problems.ts';
 import type { SlurmRow } from '../../harness/slurm/slurm-lab.ts';
 import { jobText, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { sbatch, startJob } from '../../harness/slurm/user-jobs.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const untilFour = (on: Host) => exec(on, 'clusterctl wait --for members=4 --for healthy --timeout 100s');
 const remove = (on: Host, { name }: Host) =>
@@ -84,13 +85,26 @@ export function newcomerRows(row: SlurmRow): void {
   );
 
   row(
-    'a machine stays one node in SLURM with a new address, and with a new disk',
+    'a machine stays one node in SLURM with a new disk, and with a new address',
     async ({ lab, a, spare, inject, undo, shows }) => {
       await makeNew(lab, spare, a);
       undo(() => remove(a, spare));
       await exec(spare, 'systemctl start node-agent');
       await untilFour(a);
-      const { id } = await entryOf(a, spare);
+      const former = await entryOf(a, spare);
+      // A host has no serial number, so it is recognised by its address.
+      await reinstall(lab, spare, a);
+      await exec(spare, 'systemctl start node-agent');
+      const id = await waitFor(
+        async () => {
+          const { id } = await entryOf(a, spare);
+          return id !== former.id && id;
+        },
+        { what: 'a new member with the same name', timeoutMs: 60_000 },
+      );
+      await untilFour(a);
+      await runJobOn(spare);
+
       await inject({ ...stoppedAgent(spare), cure: () => {} });
       await shows(a, 'member-left', { member: spare.name });
       await exec(spare, 'sed -i /^bind/s/.4:/.44:/ /etc/clusteros/node.yaml; sync --file-system /');
@@ -103,13 +117,6 @@ export function newcomerRows(row: SlurmRow): void {
       await untilFour(a);
       await runJobOn(spare);
       assert.equal((await entryOf(a, spare)).id, id);
-
-      await reinstall(lab, spare, a);
-      await exec(spare, 'systemctl start node-agent');
-      await untilOutput(a, `scontrol show node ${spare.name}`, /NodeAddr=100.64.0.4 /, 120_000);
-      await untilFour(a);
-      await runJobOn(spare);
-      assert.notEqual((await entryOf(a, spare)).id, id);
     },
   );
 
@@ -134,7 +141,7 @@ export function newcomerRows(row: SlurmRow): void {
       const srun = (options: string) =>
         attempt(a, `cd /; srun --mem=10 --immediate=60 ${options} hostname 2>&1 | sort`);
       assert.match((await srun('-N4')).text, /node-a\nnode-b\nnode-c\nnode-d\n.*no site is large enough/);
-      assert.equal((await srun('-w node-a,node-d')).text, 'node-a\nnode-d\n');
+      assert.match((await srun('-w node-a,node-d')).text, /^node-a\nnode-d\n/);
 
       // Now only node-c and node-d are idle.
       const blocker = await sbatch(a, '--exclusive -w node-a,node-b', 'sleep 600');

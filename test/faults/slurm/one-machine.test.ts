@@ -21,8 +21,8 @@ import { queueKept, untilJob } from '../../harness/slurm/slurm-queue.ts';
 import { finishJob, sbatch, skipDelays, startJob, untilRecorded } from '../../harness/slurm/user-jobs.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-/** Unlike a host's own disk, this one has a reserve for root. */
-const smallSystemDisk = `truncate --size=3G /disk.img; mkfs.ext4 -q -N 20000 /disk.img; mkdir /disk; mount -o loop /disk.img /disk
+/** Unlike a host's own disk, it has a reserve for root. With fewer inodes, the agent's spare ones would end a shortage. */
+const smallSystemDisk = `truncate --size=3G /disk.img; mkfs.ext4 -q -N 120000 /disk.img; mkdir /disk; mount -o loop /disk.img /disk
 for folder in /var/lib/slurm /var/lib/clusteros /var/spool /var/tmp; do
   mkdir -p $folder /disk$folder; cp -a $folder/. /disk$folder; mount --bind /disk$folder $folder
 done`;
@@ -37,6 +37,8 @@ async function prepare(host: Host): Promise<void> {
 systemctl set-environment HWLOC_XMLFILE=/opt/topology.xml
 ${smallSystemDisk}`,
   );
+  // Without our slurm.conf, slurmd leaves out the efficient cores, which shows that it sees the kinds.
+  assert.match(await exec(host, 'HWLOC_XMLFILE=/opt/topology.xml slurmd -C'), /CPUs=12 /);
 }
 
 const row = sharedCluster({
@@ -52,11 +54,6 @@ const row = sharedCluster({
 });
 
 row('ClusterOS and SLURM count the same cores, and jobs get the fast ones', async ({ a, undo }) => {
-  assert.match(
-    await exec(a, 'HWLOC_XMLFILE=/opt/topology.xml slurmd -C'),
-    /CPUs=12 /,
-    'slurmd does not see the kinds',
-  );
   assert.match(await exec(a, 'clusterctl member show node-a'), /jobs: 14 cores/);
   assert.match(await exec(a, 'scontrol show node node-a'), /CPUEfctv=14 CPUTot=14 /);
   undo(() => exec(a, 'clusterctl member tag node-a kind-'));
@@ -170,7 +167,7 @@ row(
     await inject(
       scripted(a, {
         cause:
-          "runuser -u ada -- bash -c 'mkdir /var/tmp/many; cd /var/tmp/many; ! touch {1..20000} 2>/tmp/errors'",
+          "runuser -u ada -- bash -c 'mkdir /var/tmp/many; cd /var/tmp/many; ! seq 130000 | xargs touch 2>/tmp/errors'",
         proof: 'grep -q "No space left" /tmp/errors',
         cure: 'rm -r /var/tmp/many',
       }),

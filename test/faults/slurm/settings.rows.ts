@@ -36,7 +36,8 @@ export function settingRows(row: SlurmRow): void {
       ([, path = '']) => path,
     );
     assert.ok(all.includes('/usr/bin/true'), 'the trace has missed the job');
-    const ours = all.filter(path => !/slurmstepd|\/true$/.test(path));
+    // SLURM's extern step runs sleep.
+    const ours = all.filter(path => !/slurmstepd|\/(true|sleep)$/.test(path));
     assert.equal(ours.length, programsPerSrun, ours.join(' '));
   });
 
@@ -59,9 +60,10 @@ export function settingRows(row: SlurmRow): void {
         ),
       );
       await tagged(worker.name);
+      const former = controller.readFile('/etc/slurm/local.conf');
       const own = '# mine\nKillWait=17\n';
       controller.writeFile('/etc/slurm/local.conf', own);
-      undo(() => controller.writeFile('/etc/slurm/local.conf', ''));
+      undo(() => controller.writeFile('/etc/slurm/local.conf', former));
       await inject(slurmSettings(controller, { partitions: [main, fast] }));
       await untilOutput(controller, 'scontrol show config', /^KillWait += 17 sec/m, 60_000);
       assert.equal(controller.readFile('/etc/slurm/local.conf'), own);
