@@ -1,4 +1,5 @@
 // What happens to a member on the tailnet. One that belongs to a person stays hers.
+
 import assert from 'node:assert/strict';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
 import { startWebhook } from '../../harness/cluster/webhook.ts';
@@ -8,6 +9,7 @@ import { assertJobOnAll } from '../../harness/release/clean-machines.ts';
 import { powerCut, scripted } from '../../harness/rows/faults.ts';
 import { askJson } from '../../harness/rows/problems.ts';
 import type { Row } from '../../harness/rows/shared-cluster.ts';
+import { controlServerCrash } from '../../harness/tailnet/faults.ts';
 import { tag } from '../../harness/tailnet/tailnet-lab.ts';
 import { expireKeyIn, grantAsPrinted, ipOf, type Tailnet } from './start.ts';
 
@@ -74,16 +76,7 @@ export function ownerRows(row: Row<Tailnet>): void {
   row(
     "a person's machine boots while the tailnet is away, and returns with it",
     async ({ a, b, control, inject }) => {
-      const restart = await inject({
-        name: 'a crash of the control server',
-        cause: () => control.kill(),
-        hasHappened: () =>
-          control.nodes().then(
-            () => false,
-            () => true,
-          ),
-        cure: () => control.start(),
-      });
+      const restart = await inject(controlServerCrash(control));
       await asRoot(b, 'sync --file-system /');
       const boot = await inject(powerCut(b));
       await boot();

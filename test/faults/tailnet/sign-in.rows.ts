@@ -1,10 +1,12 @@
 // A spare machine signs in to the tailnet. test/faults/boot/tailscale-auth.test.ts has the answers that headscale cannot give.
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { newClusterKey } from '../../harness/agents/agent-host.ts';
 import { exec } from '../../harness/exec.ts';
 import { followDocs, shellOn } from '../../harness/guide.ts';
 import type { Row } from '../../harness/rows/shared-cluster.ts';
+import { controlServerCrash } from '../../harness/tailnet/faults.ts';
 import { tag } from '../../harness/tailnet/tailnet-lab.ts';
 import { toolsFolder } from '../../harness/tailnet/tools.ts';
 import { waitFor } from '../../harness/wait-for.ts';
@@ -84,16 +86,7 @@ export function signInRows(row: Row<Devices>): void {
       const { control } = tailnet;
       await tailnet.join(spare);
       const before = await selfOf(tailnet, spare);
-      const cure = await inject({
-        name: 'a crash of the control server',
-        cause: () => control.kill(),
-        hasHappened: () =>
-          control.nodes().then(
-            () => false,
-            () => true,
-          ),
-        cure: () => control.start(),
-      });
+      const cure = await inject(controlServerCrash(control));
       await spare.kill();
       await spare.start();
       const { exitCode, stderr } = await spare.boot('tailscale-auth', '--timeout', '2s');
